@@ -10,7 +10,7 @@ overrides:
 packageExtensionsChecksum: sha256-DXwFbeMO5/t53oP6dgpdMxpNBgpclITdHFBcrv69NrY=
 
 patchedDependencies:
-  '@chainsafe/libp2p-quic@2.1.6': ac6195a91e77108359d7ecfce8546e62c999d56305b811c311d648e3ba5c173a
+  '@chainsafe/libp2p-quic@2.1.6': 784f44f375db2065e0737665966c7d07d39c77cbac6d521b620efdaccc947008
 
 importers:
 
@@ -1185,7 +1185,7 @@ importers:
     dependencies:
       '@chainsafe/libp2p-quic':
         specifier: 2.1.6
-        version: 2.1.6(patch_hash=ac6195a91e77108359d7ecfce8546e62c999d56305b811c311d648e3ba5c173a)
+        version: 2.1.6(patch_hash=784f44f375db2065e0737665966c7d07d39c77cbac6d521b620efdaccc947008)
       '@lattice/model':
         specifier: workspace:*
         version: link:../model
@@ -5481,7 +5481,7 @@ snapshots:
   '@chainsafe/libp2p-quic-win32-x64-msvc@2.1.6':
     optional: true
 
-  '@chainsafe/libp2p-quic@2.1.6(patch_hash=ac6195a91e77108359d7ecfce8546e62c999d56305b811c311d648e3ba5c173a)':
+  '@chainsafe/libp2p-quic@2.1.6(patch_hash=784f44f375db2065e0737665966c7d07d39c77cbac6d521b620efdaccc947008)':
     dependencies:
       '@libp2p/crypto': 5.1.23
       '@libp2p/interface': 3.3.0

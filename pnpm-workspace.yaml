@@ -58,6 +58,7 @@ overrides:
   "@libp2p/webrtc>react-native-webrtc": "-"
 
 # @chainsafe/libp2p-quic reads 4 KiB at a time as shipped; 64 KiB takes half the processor time. But each read holds
-# its whole buffer, so only busy streams get the large one.
+# its whole buffer, so only busy streams get the large one. The patch also lets it listen without sockets for dialling,
+# which it can bind only on all addresses.
 patchedDependencies:
   "@chainsafe/libp2p-quic@2.1.6": patches/libp2p-quic.patch

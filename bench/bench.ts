@@ -22,6 +22,7 @@ import { benchOrdered } from "./history/ordered.ts";
 import { benchPast } from "./history/past.ts";
 import { benchWindow } from "./history/window.ts";
 import { benchIdle } from "./mesh/idle.ts";
+import { benchShortJobs } from "./mesh/short-jobs.ts";
 import { benchMembers } from "./mesh/members.ts";
 import { benchMvcc } from "./consensus/mvcc.ts";
 import { benchOpen } from "./mesh/open-large.ts";
@@ -58,6 +59,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   idle: benchIdle,
   stores: benchStores,
   open: benchOpen,
+  jobs: benchShortJobs,
   browser: benchBrowser,
   page: benchFirstContent,
   visit: async () => await (await import("./visit/first-visit.ts")).benchFirstVisit(),
@@ -110,7 +112,7 @@ app compares a list of issues in Chromium with other libraries, which it install
 tables follows rows through an encrypted team with a keeper, beside other libraries:
   --only JOB,...   some of these (default: all except others):
                      small, large   import, checkpoint, join, start and search 10,000 or 100,000 rows, beside SQLite
-                     start          a program's first list of 100,000 rows, beside release 0.5 (run pnpm released first)
+                     start          a program's first list of 100,000 rows, beside the previous release (run pnpm released first)
                      lists          the first query after a start, a new order by text, and page 30 of a live list
                      snapshot       each further row of a snapshot, in Node
                      page           join and reload in Chromium, beside SQLite-wasm and Dexie

@@ -3,7 +3,7 @@
 name: lattice
 
 x-container: &container
-  image: localhost/lattice:0.6.0
+  image: localhost/lattice:0.7.0
   pull_policy: never
   restart: unless-stopped
   user: "65532:65532"

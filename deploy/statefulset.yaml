@@ -68,7 +68,7 @@ spec:
                   matchLabels: { app.kubernetes.io/name: lattice }
       containers:
         - name: member
-          image: localhost/lattice:0.6.0
+          image: localhost/lattice:0.7.0
           args:
             - cluster
             - start

@@ -216,7 +216,7 @@ const composers: ReadonlySet<string> = new Set(["runtime", "sim"]);
 const TYPES_IN_WORDS = "apps/web/src/stores/store-kinds.ts";
 /** The format of an account fixes the type of its root, and released apps fix the name of the child with their tables. */
 const TYPES_IN_FORMATS =
-  /^packages\/node\/src\/features\/membership\/account\/(account-genesis|data-store)\.ts$/;
+  /^packages\/node\/src\/(features\/membership\/account\/account-genesis|stores\/children\/data-child-name)\.ts$/;
 /** Packages that exist to test the others (rule 6). */
 const testers: ReadonlySet<string> = new Set(["testkit", "sim"]);
 

@@ -62,7 +62,7 @@ async function soak({ work, minutes, seed }: Options): Promise<boolean> {
   const built = await build();
   if (!built.ok) throw new Error(`the build has failed:\n${built.output}`);
   const released = await run(["node", "test/released/prepare.ts"]);
-  if (!released.ok) throw new Error(`the earlier releases are missing:\n${released.output}`);
+  if (!released.ok) throw new Error(`the previous release is missing:\n${released.output}`);
   const described = await run(["git", "describe", "--always", "--dirty"]);
   const commit = described.ok ? described.output.trim() : "unknown";
   const journal = new Journal(join(root, "soak.jsonl"));

@@ -27,7 +27,7 @@ const { values, positionals } = parseArgs({
 // These tests hardly wait, so more workers than cores would only load the packages more often.
 const quick = [...projectsOf("verify"), `--maxWorkers=${availableParallelism()}`];
 const stagesOfCi: readonly Stage[] = [
-  [{ name: "earlier releases", run: () => run(["node", "test/released/prepare.ts"]) }],
+  [{ name: "previous release", run: () => run(["node", "test/released/prepare.ts"]) }],
   [tests("other tests", projectsOf("ci"))],
   [
     // This builds the command again, so no test may run beside it.

@@ -69,7 +69,7 @@ async function createChat(directory: string, { chatCount, messageCount }: Others
   const entry = await node.createStore({ name: "team", type: "", parent: undefined, isEncrypted: true });
   const root = entry.store!;
   const team = await LargeTeam.fill(root, { deviceCount: 2 * PERSON_COUNT, devicesEach: 2 });
-  await root.call("put", { key: utf8("key"), value: utf8("value") });
+  await root.state!.call("put", { key: utf8("key"), value: utf8("value") });
   await node.createStore({ name: "tables", type: rows.type, parent: root });
 
   const me = root.system.personOf(root.author);

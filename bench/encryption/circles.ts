@@ -71,7 +71,7 @@ async function createTeam({ node }: Runtime, chatCount: number): Promise<void> {
     deviceCount: PERSON_COUNT * DEVICES_EACH,
     devicesEach: DEVICES_EACH,
   });
-  await root.call("put", { key: utf8("key"), value: utf8("value") });
+  await root.state!.call("put", { key: utf8("key"), value: utf8("value") });
   await startChats(root, team, chatCount);
   assert.equal([...root.system.opIds()].length - [...root.system.ops()].length, chatCount);
 }
@@ -95,7 +95,7 @@ async function startChats(root: Store, team: LargeTeam, chatCount: number): Prom
 /** Each step ends when the owner has written to the store with the new key, and has listed its circles. */
 async function measure(owner: Runtime, directory: string): Promise<Times> {
   const finish = async (): Promise<void> => {
-    await owner.node.open(store).call("put", { key: utf8("key"), value: random.bytes(8) });
+    await owner.node.open(store).state!.call("put", { key: utf8("key"), value: random.bytes(8) });
     await owner.client.store.listCircles({ store });
   };
   await using newcomer = await openMember(directory);

@@ -105,7 +105,6 @@ async function passFile(
   await using sender = await openMember(join(directory, "sender"));
   await using reader = await openMember(join(directory, "reader"));
   const root = await createRoot(sender.node, isEncrypted);
-  await sender.node.upgrade(root);
   await addHolder(sender.node, root);
   const { token } = await sender.node.invite(root, { role: Role.WRITER, expiresInMs: 0 });
   let file: FileRef;
@@ -115,7 +114,7 @@ async function passFile(
     const hashes: Uint8Array[] = [];
     for (let at = 0; at < MEBIBYTES; at++) hashes.push(await files.addChunk(chunk.fill(`${at} `, 0, 16)));
     file = await files.addFile(BigInt(MEBIBYTES * CHUNK_BYTES), hashes);
-    await root.call("put", { key: utf8("file"), file });
+    await root.state!.call("put", { key: utf8("file"), file });
     const shortfall = ({ length }: readonly unknown[]): number => Math.max(0, 2 - length);
     await sender.node.custody.wait(root, { shortfall, scope: "family", timeoutMs: HOUR_MS });
   });
@@ -147,7 +146,7 @@ async function putMany(
 ): Promise<void> {
   let left = count;
   const put = async (): Promise<void> => {
-    while (left-- > 0) await store.call("put", { key: utf8(`key/${keyCount++}`), value: VALUE });
+    while (left-- > 0) await store.state!.call("put", { key: utf8(`key/${keyCount++}`), value: VALUE });
   };
   await Promise.all(Array.from({ length: inFlight }, put));
 }

@@ -47,7 +47,7 @@ async function invite(directory: string, token: string): Promise<string> {
   const { node } = owner;
   const root = (await node.createStore({ name: "team", type: "", parent: undefined, isEncrypted: true }))
     .store!;
-  await root.call("put", { key: KEY, value: utf8("value") });
+  await root.state!.call("put", { key: KEY, value: utf8("value") });
   await (await node.keepers()).add(root, { token });
   const made = await node.invite(root, { role: WRITER, expiresInMs: 0, uses: PERSON_COUNT });
   await node.sync(root);

@@ -78,7 +78,7 @@ async function reportActive(keeper: Running, members: readonly Runtime[]): Promi
   for (const { node } of members) node.redial();
   for (const { node } of members)
     for (const { store } of node.entries()) {
-      await store!.call("put", { key: utf8("again"), value: randomBytes(200) });
+      await store!.state!.call("put", { key: utf8("again"), value: randomBytes(200) });
       syncMs.push(
         await timed(async () => {
           while (!(await node.sync(store!))[0]!.same);
@@ -100,7 +100,7 @@ async function addTeam({ node }: Runtime, token: string): Promise<void> {
     .store!;
   await Promise.all(
     Array.from({ length: PUT_COUNT }, (_, at) =>
-      child.call("put", { key: utf8(`key/${at}`), value: randomBytes(200) }),
+      child.state!.call("put", { key: utf8(`key/${at}`), value: randomBytes(200) }),
     ),
   );
   await (await node.keepers()).add(root, { token });

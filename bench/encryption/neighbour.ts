@@ -15,7 +15,7 @@ const reader = newKey();
 const admit = (length: number): Promise<unknown> =>
   keyActor(root, reader, systemClock).write(Array.from({ length }, () => admission(newKey(), seat, {})));
 const write = (at: number): Promise<unknown> =>
-  root.call("put", { key: utf8(`key ${at}`), value: systemRandom.bytes(256) });
+  root.state!.call("put", { key: utf8(`key ${at}`), value: systemRandom.bytes(256) });
 
 if (kind === "hostile") {
   await ownActor(root).write([admission(reader, seat, {})]);

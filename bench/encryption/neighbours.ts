@@ -27,7 +27,7 @@ export function benchNeighbours(): Promise<void> {
         .store!;
       await (await node.keepers()).add(root, { token: tokenOf("quiet") });
       const write = async (): Promise<void> => {
-        await root.call("put", { key: utf8("key"), value: utf8("value") });
+        await root.state!.call("put", { key: utf8("key"), value: utf8("value") });
         await quiet.client.store.wait({ store: "team", members: ["keeper"], timeoutMs: 60_000n });
       };
       await measure(write);

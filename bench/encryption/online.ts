@@ -58,7 +58,9 @@ async function signUp(person: Runtime, token: string): Promise<void> {
 async function write({ node, client }: Runtime, length: number): Promise<void> {
   const data = node.dataChildOf(node.resolve("team"))!.store!;
   await Promise.all(
-    Array.from({ length }, (_, at) => data.call("put", { key: utf8(`key/${at}`), value: randomBytes(200) })),
+    Array.from({ length }, (_, at) =>
+      data.state!.call("put", { key: utf8(`key/${at}`), value: randomBytes(200) }),
+    ),
   );
   await client.store.wait({ store: "team", members: ["keeper"], timeoutMs: 60_000n });
 }

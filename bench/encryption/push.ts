@@ -96,7 +96,7 @@ async function startSide(
   return {
     pid: keeper.pid,
     write: async () => {
-      await root.call("put", { key: utf8("key"), value: utf8("value") });
+      await root.state!.call("put", { key: utf8("key"), value: utf8("value") });
       await confirmed(name);
     },
     addNeighbour: async () => {

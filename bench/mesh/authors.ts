@@ -52,7 +52,7 @@ export async function writeHistory(
   });
   for (const { signer } of chains) await admit(store, signer.publicKey);
   // As in a session, which a store with other authors has had.
-  await store.releaseAll();
+  await store.history.unsent.releaseAll();
   const admitted = store.log.heads();
   let timestamp: bigint = fromMs === undefined ? store.log.head.maxTimestamp : hlcFromMs(fromMs);
   const stepCount = STEP_COUNT * authorCount;

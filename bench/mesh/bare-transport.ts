@@ -12,6 +12,7 @@ const [key, address, size] = process.argv.slice(2);
 const transport = await openLibp2pTransport({
   seed: systemRandom.bytes(32),
   listen: [{ host: "127.0.0.1" }],
+  dialsQuic: true,
 });
 const before = process.cpuUsage();
 if (key === undefined) {

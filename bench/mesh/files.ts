@@ -34,9 +34,8 @@ export function benchFiles(): Promise<void> {
     await using reader = await WatchedDaemon.start(path("reader"), { hasWatcher: false });
     const nodes = [sender, keeper, reader];
     await sender.run("store", "create", "s", "--root");
-    await sender.run("store", "upgrade");
     for (const node of [keeper, reader])
-      await node.run("join", (await sender.client.store.invite({ store: "s" })).token);
+      await node.run("team", "join", (await sender.client.store.invite({ store: "s" })).token);
     await keeper.run("node", "set-name", "keeper");
     const put = await lattice(nodes, [path("sender"), "put", "file", `@${path("in")}`]);
     const bare = await bareTransport();

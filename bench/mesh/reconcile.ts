@@ -29,11 +29,11 @@ export async function measureReconciliation(directory: string): Promise<void> {
   const pauses = monitorEventLoopDelay({ resolution: 2 });
   pauses.enable();
   const startMs = performance.now();
-  await guest.readOfferedIds(() => undefined);
+  await guest.history.readIds(() => undefined);
   pauses.disable();
   report("build the fingerprint tree", `${((performance.now() - startMs) / 1000).toFixed(1)} s`, "-");
   report("  longest pause", `${(pauses.max / 1e6).toFixed(0)} ms`, "≤ 50 ms");
-  await host.readOfferedIds(() => undefined);
+  await host.history.readIds(() => undefined);
   let author = 0;
   for (const [when, bytesMax] of [
     ["random", "180 kB"],
@@ -42,7 +42,7 @@ export async function measureReconciliation(directory: string): Promise<void> {
     const costs: Cost[] = [];
     for (let round = 0; round < ROUNDS; round++) {
       await writeFork(host, { author: author++, count: MISSING_COUNT, when });
-      await Promise.all([host, guest].map((store) => store.readOfferedIds(() => undefined)));
+      await Promise.all([host, guest].map((store) => store.history.readIds(() => undefined)));
       costs.push(await reconcile(host, guest));
     }
     const typical = (name: keyof Cost): number => median(costs.map((cost) => cost[name]));

@@ -4,22 +4,21 @@ import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { build } from "vite";
-import { releasedPackages } from "../../test/harness/releases/installed.ts";
+import { previousPackages } from "../../test/harness/releases/installed.ts";
 import { ownPackages } from "../../test/harness/releases/own-packages.ts";
-import type { Release } from "../../test/harness/releases/releases.ts";
 import type { FirstList } from "./first-list.ts";
 
 /** With an invite, it joins. Without one, it opens its copy. */
 export type Program = (invite?: string) => Promise<FirstList & { readonly closedMs: number }>;
 
-const PACKAGES = ["app", "runtime"];
+const PACKAGES = ["app", "runtime"] as const;
 /** A program with only a folder would otherwise call the local network and its router. */
 const QUIET = { LATTICE_DISCOVERY: "off", LATTICE_PORT_MAPPING: "off" };
 
-/** Without a release, it packs the packages of this checkout. */
-export async function installProgram(folder: string, release?: Release): Promise<Program> {
-  const installed = release
-    ? releasedPackages(release, PACKAGES)
+/** By default, it packs the packages of this checkout. */
+export async function installProgram(folder: string, { isPrevious = false } = {}): Promise<Program> {
+  const installed = isPrevious
+    ? previousPackages(PACKAGES)
     : await ownPackages(PACKAGES, `${folder}-packages`);
   await bundleInto(folder);
   symlinkSync(join(installed, "node_modules"), join(folder, "node_modules"));

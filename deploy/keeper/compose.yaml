@@ -11,7 +11,7 @@
 name: lattice-keeper
 
 x-container: &container
-  image: localhost/lattice:0.6.0
+  image: localhost/lattice:0.7.0
   pull_policy: never
   user: "65532:65532"
   read_only: true

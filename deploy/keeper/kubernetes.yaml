@@ -74,7 +74,7 @@ spec:
       initContainers:
         # The files of a mounted secret belong to root, and a keeper refuses keys that its group can read.
         - name: keys
-          image: &image localhost/lattice:0.6.0
+          image: &image localhost/lattice:0.7.0
           command:
             - node
             - -e

@@ -60,6 +60,10 @@ export async function bundle(options: BundleOptions): Promise<Bundled> {
     metafile: true,
   });
   const outputs = Object.entries(metafile.outputs);
+  assertPublished(
+    options.name,
+    outputs.flatMap(([, { imports }]) => imports.map(({ path }) => path)),
+  );
   return {
     files: outputs.map(([path]) => resolve(root, path)),
     bytes: outputs.reduce((sum, [path, { bytes }]) => sum + (path.endsWith(".js") ? bytes : 0), 0),
@@ -69,6 +73,13 @@ export async function bundle(options: BundleOptions): Promise<Bundled> {
       .filter((path) => existsSync(resolve(root, path))),
     packages: bundledPackages(Object.keys(metafile.inputs)),
   };
+}
+
+/** Packed packages have no entry `/internal`, so such an import would fail only for users. */
+function assertPublished(name: string, imports: readonly string[]): void {
+  const internal = imports.find((path) => /^@lattice\/[^/]+\/internal/.test(path));
+  if (internal !== undefined)
+    throw new Error(`${name} imports ${internal}, which its packed peer lacks: use a published entry`);
 }
 
 const FOR_NODE: BuildOptions = {

@@ -16,7 +16,7 @@ const COMMAND =
  * - a style sheet, whose variables look like flags
  */
 const EXEMPT =
-  /^packages\/(sdk\/browser\/src\/wording\.ts$|sync\/src\/compat\/refusal-wording\.ts$|consensus\/|wire\/grpc-front\/|proof\/(sim\/|testkit\/|check\/src\/timeline\/style\.ts$))/;
+  /^packages\/(sdk\/browser\/src\/wording\.ts$|sync\/src\/refusal-wording\.ts$|consensus\/|wire\/grpc-front\/|proof\/(sim\/|testkit\/|check\/src\/timeline\/style\.ts$))/;
 
 /** `file` is a source file of the product, relative to the workspace. `strings` are its literals. */
 export function findCommandNames(file: string, strings: readonly string[]): string[] {

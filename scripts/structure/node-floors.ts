@@ -54,7 +54,7 @@ const NODE_FLOORS: Floors = [
   // The base, which knows no feature.
   ["reach"],
   ["sessions"],
-  ["stores", "compat"],
+  ["stores"],
   [BASICS],
 ];
 

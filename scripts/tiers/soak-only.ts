@@ -30,7 +30,5 @@ export const SOAK_ONLY: Readonly<Record<string, SoakReason>> = {
   "test/platforms/windows-packing.test.ts": "needs Wine",
   "test/platforms/windows.test.ts": "needs Wine",
   "test/released/clusters/repairs-and-downgrades.test.ts": NO_TIME,
-  "test/released/one-directory.test.ts": NO_TIME,
-  "test/released/pages.test.ts": NO_TIME,
   "test/web/tracker/inspector.test.ts": NO_TIME,
 };

@@ -45,7 +45,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     name: "deterministic",
     tier: "ci",
     isIsolated: true,
-    files: ["packages/proof/sim/test/{table,year}.test.ts"],
+    files: ["packages/proof/sim/test/{circles,kernel,life,rows,table,year}.test.ts"],
   },
   { name: "quick", tier: "verify", files: QUICK, except: NOT_QUICK },
   // Vitest starts groups in alphabetical order, so CI ends with the shorter tests of the packages.

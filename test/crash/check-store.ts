@@ -6,6 +6,9 @@ import { expectChains, hex, readLog } from "./witness-log.ts";
 import type { World } from "./world.ts";
 import type { Writer } from "./writer.ts";
 
+/** The summary of the empty op with which every store begins. */
+const FENCE = "pause nodes with older software";
+
 export interface CheckStoreOptions {
   readonly node: CrashNode;
   readonly store: string;
@@ -35,7 +38,8 @@ export async function checkStore(world: World, options: CheckStoreOptions): Prom
     `${where}: acknowledged writes are missing from the log`,
     writers.flatMap((writer) => writer.missingFrom(hashes)),
   );
-  expectCount({ where, count: log.filter(({ kind }) => kind === "app").length, writers, others });
+  const writes = log.filter(({ kind, summary }) => kind === "app" && summary !== FENCE);
+  expectCount({ where, count: writes.length, writers, others });
   if (verify) await expectVerified(node, store);
   world.expectNoForkTold();
   world.figures.checks += 1;

@@ -145,7 +145,7 @@ class Story {
 
   async createTeam(...writers: string[]): Promise<void> {
     await this.run("laptop", "team create flat --keeper latticekeeper1…");
-    await this.run("laptop", "person rename ann");
+    await this.run("laptop", "account rename ann");
     for (const name of writers) await this.run(name, `team join ${await this.run("laptop", "peer invite")}`);
     await this.run("laptop", "put rent 900 --wait all");
   }

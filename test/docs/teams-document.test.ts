@@ -1,5 +1,5 @@
-/** Longer stories that check what docs/use says about teams, and the steps of docs/use/without-an-account.md. */
-import { readdirSync, readFileSync } from "node:fs";
+/** Longer stories that check what docs/use says about teams. */
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { keeperToken, openKeeper } from "../../packages/runtime/src/keeper/index.ts";
@@ -14,9 +14,10 @@ import {
   type Daemon,
 } from "../harness/daemons/index.ts";
 import { until } from "../harness/until.ts";
-import { blockOf, blocksOf, runBlock } from "./team-transcript.ts";
+import { blockOf, runBlock } from "./team-transcript.ts";
 
-const withoutAccount = blocksOf("docs/use/without-an-account.md")[0]!;
+/** A test vector of BIP 39. */
+const PHRASE = "legal winner thank year wave sausage worth useful legal winner thank yellow";
 
 async function startNamed<Name extends string>(
   names: readonly Name[],
@@ -86,21 +87,30 @@ it("two people with two devices each need seven commands, and one of them recove
   for (const block of [setUp, losses]) await runBlock(block, nodes, meanings);
 });
 
-it("an owner without an account loses both devices, one to a thief, and returns with her phrase", async () => {
+it("the owner of a plain team loses both devices, one to a thief, and returns with her phrase", async () => {
   const nodes = await startNamed(["laptop", "phone", "server", "thief", "tablet"], () => newNode(IN_PROCESS));
   const { laptop, server, thief, tablet } = nodes;
   const file = join(temporaryDirectory(), "words.txt");
+  // A node keeps a phrase that it has drawn until that is saved. It must never store one that it is given.
+  writeFileSync(file, PHRASE);
+  await laptop.answer("account", "save", "--name", "ann", "--phrase-file", file);
 
-  await runBlock(withoutAccount, nodes, { "words.txt": file });
   await runBlock(
     blockOf(`
+      laptop$ lattice store create notes --root
+      …
+      laptop$ lattice account link --no-wait
+      latticeaccount2…
+      phone$  lattice account join latticeaccount2… --yes
+      TEAM   ID        ROLE   COPY
+      notes  …  owner  …
       laptop$ lattice store create photos
       …
       laptop$ lattice --store photos put cover draft --wait all
       laptop$ lattice put plan "sail north"
       laptop$ lattice peer invite --role reader
       lattice1…
-      server$ lattice join lattice1…
+      server$ lattice team join lattice1…
       …
       phone$  lattice --store photos put cover harbor --wait all
     `),
@@ -113,18 +123,13 @@ it("an owner without an account loses both devices, one to a thief, and returns 
     blockOf(`
       laptop$ lattice put plan "pay the thief" --wait all
       laptop$ lattice --store photos put cover skull --wait all
-      laptop$ lattice device add
-      lattice1…
-      thief$  lattice join lattice1…
-      …
+      laptop$ lattice account link --no-wait
+      latticeaccount2…
+      thief$  lattice account join latticeaccount2… --yes
+      TEAM   ID        ROLE   COPY
+      notes  …  owner  …
       thief$  lattice put debt 1000 --wait all
-      phone$  lattice device list
-      PEER      DEVICE  ROLE   SEEN
-      1a2b3c4d  laptop  owner  now   (removing it needs the phrase)
-      5e6f7a8b  phone   owner  now   (this device)
-      9c0d1e2f  thief   owner  now
-      3a4b5c6d  -       owner  -     (a recovery phrase)
-      phone$  lattice device remove laptop --since 2026-03-14T09:30 --force --yes --phrase-file words.txt
+      phone$  lattice peer revoke laptop --since 2026-03-14T09:30 --force --yes --phrase-file words.txt
       ann (laptop): owner -> not a member
       devices   ann (laptop)
                 thief
@@ -139,13 +144,13 @@ it("an owner without an account loses both devices, one to a thief, and returns 
       phone$  kill %1
       server$ lattice peer link
       latticelink1…
-      tablet$ lattice person recover latticelink1… --phrase-file words.txt
+      tablet$ lattice team join latticelink1… --phrase-file words.txt
       …
       tablet$ lattice --store photos list
       KEY    VALUE
       cover  harbor
       tablet$ lattice --store photos put back sunset --wait server
-      tablet$ lattice device remove phone --force --yes --phrase-file words.txt
+      tablet$ lattice peer revoke phone --force --yes --phrase-file words.txt
       ann (phone): owner -> not a member
       writes  notes: … kept
               photos: … kept
@@ -171,21 +176,20 @@ it("an owner without an account loses both devices, one to a thief, and returns 
   for (const node of [laptop, thief]) expect(await node.answer("list")).not.toMatch(/crew|home/);
 
   await Promise.all([laptop, server, thief, tablet].map((node) => node.stop()));
-  const phrase = readFileSync(file, "utf8").trim();
   const stored = Object.values(nodes).flatMap(({ dataDirectory }) =>
     readdirSync(dataDirectory, { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map(({ parentPath, name }) => join(parentPath, name)),
   );
-  expect(stored.filter((path) => readFileSync(path).includes(phrase))).toEqual([]);
+  expect(stored.filter((path) => readFileSync(path).includes(PHRASE))).toEqual([]);
 });
 
 it("a member that is removed while offline gets nothing past the cut", async () => {
   const nodes = await startNamed(["ann", "ben", "cara", "dan"], () => newNode());
   const { ann, ben, cara, dan } = nodes;
   await ann.answer("store", "create", "team");
-  await ben.answer("join", await ann.answer("peer", "invite"));
-  await cara.answer("join", await ann.answer("peer", "invite", "--role", "admin"));
+  await ben.answer("team", "join", await ann.answer("peer", "invite"));
+  await cara.answer("team", "join", await ann.answer("peer", "invite", "--role", "admin"));
 
   await runBlock(
     blockOf(`
@@ -194,9 +198,8 @@ it("a member that is removed while offline gets nothing past the cut", async () 
       ben$  kill %1
       ann$  lattice peer revoke cara --yes
       cara: admin -> not a member
-      writes    team: … kept
-                any others are cut
-      software  from then on, the store needs a newer Lattice than 0.1; this cannot be undone
+      writes  team: … kept
+              any others are cut
       ann$  lattice put plan secret
       ann$  kill %1
       cara$ lattice --daemon &
@@ -204,7 +207,7 @@ it("a member that is removed while offline gets nothing past the cut", async () 
       cara$ lattice put price 0 --wait ben
       cara$ lattice peer invite
       lattice1…
-      dan$  lattice join lattice1…
+      dan$  lattice team join lattice1…
       …
       dan$  lattice put gift cara --wait ben
       ben$  lattice list
@@ -226,14 +229,18 @@ it("a member that is removed while offline gets nothing past the cut", async () 
     nodes,
   );
 
-  await until(async () => expect(await ann.answer("node", "doctor")).toContain("cara admitted dan"));
+  await until(async () =>
+    expect(await ann.answer("node", "doctor")).toContain(
+      "dan has joined with an invite that was used or closed",
+    ),
+  );
   expect(await cara.answer("node", "doctor")).toContain("ann has removed this node");
   const why = await cara.run(["store", "why"]);
   expect(why.out).toMatch(/^problem +membership .*ann has removed this node[^]*\nok +clock/);
   expectRefusal(await ann.run(["peer", "why", "cara"]), "no longer a member");
 
   const newcomer = await startNode();
-  await newcomer.answer("join", await ann.answer("peer", "invite"));
+  await newcomer.answer("team", "join", await ann.answer("peer", "invite"));
   await newcomer.answer("store", "sync");
   expect(await newcomer.answer("list")).toBe("KEY    VALUE\nplan   secret\nprice  10");
   await until(async () => expect(await newcomer.digest()).toBe(await ben.digest()));

@@ -5,7 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { beforeAll, expect, it } from "vitest";
 import { bundleScript } from "../../scripts/package/bundle-bindings.ts";
 import { BareEngine } from "../bindings/bare-engine.ts";
-import { releasedPackages, releasesFrom, sampleOf } from "../harness/releases/index.ts";
+import { previousPackages } from "../harness/releases/index.ts";
 import { suiteDirectory, temporaryDirectory } from "../harness/temporary-directory.ts";
 import { KeeperForPages } from "../web/keeper-for-pages.ts";
 
@@ -14,7 +14,7 @@ const SCHEMA = {
   account: { keeper: null, tables: {} },
 };
 
-const FIRST_SCRIPTS = ["today", ...sampleOf(releasesFrom("0.4"))] as const;
+const FIRST_SCRIPTS = ["today", "the previous release"] as const;
 
 const folder = suiteDirectory();
 const keeper = new KeeperForPages();
@@ -32,7 +32,7 @@ it.for(FIRST_SCRIPTS)("shares a team that began with the script of %s", async (f
   const scripts =
     first === "today"
       ? folder
-      : join(releasedPackages(first, ["bindings"]), "node_modules/@lattice/bindings/dist/kotlin");
+      : join(previousPackages(["bindings"]), "node_modules/@lattice/bindings/dist/kotlin");
   const place = temporaryDirectory();
   let ann = await start(join(place, "ann.db"), scripts);
   const ben = await start(join(place, "ben.db"));

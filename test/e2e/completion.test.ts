@@ -1,6 +1,6 @@
 /** Completion in real shells, with the built command and a running node. */
 import { spawnSync } from "node:child_process";
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -11,6 +11,15 @@ import { hasTmux, Screen } from "./tmux.ts";
 const node = sharedNode();
 const bin = mkdtempSync(join(tmpdir(), "lattice-shells-"));
 let env: NodeJS.ProcessEnv = {};
+
+/** Keys that a shell would run, expand or split. Each has its own first letter. */
+const ODD_KEYS = [
+  "invoice $(touch ran)",
+  `j!! \`touch ran\`;* ?[a] {b,c} ~ # "x" \\' $HOME\u00a0é & >ran\\ !`,
+  `q'$(touch ran) \\\\ "`,
+  "l;touch ran;a=",
+  "m@x:y '' ",
+];
 
 beforeAll(async () => {
   // The shell finds `lattice` here.
@@ -31,6 +40,7 @@ beforeAll(async () => {
   await node.answer("put", "fruit/pear", "yellow");
   await node.answer("put", "two words", "x");
   await node.answer("put", "host:8123", "x");
+  for (const [at, key] of ODD_KEYS.entries()) await node.answer("put", key, `value ${at}`);
 });
 
 const scriptFor = (shell: string): string => join(bin, `completion.${shell}`);
@@ -86,17 +96,17 @@ describe.skipIf(!has("bash"))("completion in bash (skipped if bash is not instal
   });
 
   it("quotes words if necessary, and returns only the part after = or :, as bash expects", () => {
-    expect(offeredFor("lattice get two")).toEqual(["'two words'"]);
+    expect(offeredFor("lattice get two")).toEqual(["two\\ words"]);
     expect(offeredFor("lattice get 'two w")).toEqual(["two words"]);
     expect(offeredFor("lattice get host:8")).toEqual(["8123"]);
     expect(offeredFor("lattice --store=no")).toEqual(["notes"]);
-    expect(offeredFor("lattice put va")).toEqual(["value="]);
+    expect(offeredFor("lattice list lim")).toEqual(["limit="]);
   });
 });
 
 describe.skipIf(!has("zsh"))("completion in zsh (skipped if zsh is not installed)", () => {
   /** Runs the function as zsh does, but prints what it passes to `compadd`. */
-  const offeredFor = (line: string): string[] =>
+  const offeredFor = (line: string, lineStart = ""): string[] =>
     shellSays(
       "zsh",
       `compdef() { : }
@@ -104,12 +114,17 @@ describe.skipIf(!has("zsh"))("completion in zsh (skipped if zsh is not installed
       compadd() { print -rl -- "\${(@P)argv[-1]}" }
       _files() { print files }
       words=("\${(@z)$(<<<${quoted(line)})}"); [[ ${quoted(line)} == *' ' ]] && words+=('')
-      CURRENT=\${#words}
+      CURRENT=\${#words} LBUFFER=${quoted(lineStart + line)}
       _lattice`,
     );
 
   it.each(SOME_CASES)("completes %s", (line, offered) => {
     expect(offeredFor(line)).toEqual(offered);
+  });
+
+  it("offers nothing inside backticks, which would undo its escapes", () => {
+    expect(offeredFor("lattice get inv", "echo `")).toEqual([]);
+    expect(offeredFor("lattice get inv", "echo \\`; ")).toEqual([ODD_KEYS[0]]);
   });
 
   it("offers files if nothing else is known", () => {
@@ -170,6 +185,32 @@ describe.skipIf(!hasTmux)("the Tab key in a shell (skipped if tmux is not instal
     await completes("lattice get 'two w", "lattice get 'two words'");
     expect(screen.text()).not.toContain("error");
   });
+
+  it.each(SHELLS.filter(([shell]) => has(shell)))(
+    "gives %s exactly the key, inside and outside of quotes",
+    async (shell, flags, setUp) => {
+      const folder = mkdtempSync(join(bin, "work-"));
+      const screen = new Screen({ command: [shell, ...flags], env, columns: 200, rows: 100 });
+      screen.enter(`cd ${folder}; ${setUp}`);
+      await screen.until((text) => text.endsWith(`\n${PROMPT}`));
+      for (const [at, key] of ODD_KEYS.entries()) {
+        const first = key[0]!;
+        // bash treats a replacement differently if it starts with the open quote.
+        const lateQuotes = shell === "bash" && /^.['!]/.test(key) ? [`${first}"`, `${first}'`] : [];
+        for (const typed of [first, `"${first}`, `'${first}`, ...lateQuotes]) {
+          screen.press("C-l");
+          await screen.until((text) => text === PROMPT);
+          screen.type(`lattice get ${typed}\t`);
+          await screen.until((text) => text.length > `${PROMPT} lattice get ${typed}`.length + 3);
+          // fish closes no quote after "=".
+          if (shell === "fish" && key.endsWith("=")) screen.type(typed.slice(0, -1));
+          screen.press("Enter");
+          const shown = await screen.until((text) => text.endsWith(`\n${PROMPT}`));
+          expect([shown.split("\n").slice(1, -1), readdirSync(folder)], shown).toEqual([[`value ${at}`], []]);
+        }
+      }
+    },
+  );
 });
 
 it("completion without a running node offers commands but no keys", () => {

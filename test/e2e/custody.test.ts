@@ -42,9 +42,10 @@ function chunksOf({ dataDirectory }: Daemon): string[] {
 it("a backup restores the file that only a removed member had", async () => {
   const { folder, photo, stores } = await team();
   const [ann, ben, cara] = stores as [SharedStore, SharedStore, SharedStore];
+  for (const store of [ann, ben]) await store.answer("store files --fetch on-demand");
   await cara.deep.answer(`put cat ${photo}`);
   await ann.deep.shows("store files", /cat/);
-  await cara.node.stop();
+  await cara.node.kill();
 
   const backup = join(folder, "backup.lattice");
   const incomplete = await ann.run(`store export ${backup}`);
@@ -68,4 +69,24 @@ it("a backup restores the file that only a removed member had", async () => {
   await back.node.answer("store", "import", backup);
   await expectPhoto(back.deep);
   expect(await back.answer("store verify")).toMatch(/file count +1/);
+});
+
+it("a sync without a running node succeeds only once the files have arrived, also in a child", async () => {
+  const { photo, stores } = await team();
+  const [ann, ben, cara] = stores as [SharedStore, SharedStore, SharedStore];
+  await ann.answer("store files --fetch on-demand");
+  await ben.node.stop();
+  await cara.deep.answer(`put cat ${photo}`);
+  await ann.deep.shows("store files", /cat/);
+  await cara.node.kill();
+
+  const early = await ben.run("--embedded store sync");
+  expect(early.code).not.toBe(0);
+  expect(early.err).toContain('not in sync: this node lacks 1 file in "team/team-child/team-deep" (cat)');
+
+  await cara.node.start();
+  await ben.answer("--embedded store sync");
+  await Promise.all([ann, cara].map(({ node }) => node.kill()));
+  await ben.node.start();
+  await expectPhoto(ben.deep);
 });

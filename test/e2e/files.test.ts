@@ -30,7 +30,7 @@ it("a node keeps all its files in its directory, and only their owner can read t
   await node.stop();
   expect(existsSync(path("lattice.sock"))).toBe(false);
   expect(existsSync(path("lattice.lock"))).toBe(false);
-  expect(globSync("**/.*", { cwd: node.dataDirectory }), "nothing is left over").toEqual([]);
+  expect(globSync("**/.*", { cwd: node.dataDirectory }), "nothing is left over").toEqual([".gitignore"]);
 });
 
 it("a node starts again after it was killed, and no temporary files remain", async () => {
@@ -44,5 +44,5 @@ it("a node starts again after it was killed, and no temporary files remain", asy
   expect(readFileSync(join(node.dataDirectory, "lattice.lock"), "utf8").split("\n")[0]).toBe(`${node.pid}`);
   await node.answer("put", "a", "1");
   expect(readFileSync(join(node.dataDirectory, "identity.key"))).toEqual(before);
-  expect(globSync(".*", { cwd: node.dataDirectory })).toEqual([]);
+  expect(globSync(".*", { cwd: node.dataDirectory })).toEqual([".gitignore"]);
 });

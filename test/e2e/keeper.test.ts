@@ -25,7 +25,7 @@ it("a keeper carries a store to a new member across a crash, and learns nothing 
   await keeper.kill();
   const firstLog = await keeper.errors;
   const second = JSON.parse(await keeper.start()) as { metrics: string };
-  await ben.answer("join", invite);
+  await ben.answer("team", "join", invite);
   expect(await ben.answer("get", "secret-key")).toBe("secret-value");
   // A join syncs only the root, and the node opens its children in the background.
   await until(() => ben.answer("store", "status", "--store", "secret-child"));
@@ -41,7 +41,8 @@ it("a keeper carries a store to a new member across a crash, and learns nothing 
   await keeper.stop();
   expect(keeper.exitCode).toBe(0);
   const told = [metrics, firstLog, await keeper.errors].join("\n");
-  expect(told).toMatch(/lattice_keeper_teams 1[^]*team added/);
+  // The accounts of the members count too, as guests.
+  expect(told).toMatch(/lattice_keeper_teams [23][^]*team added/);
   expect(told).not.toContain("secret-");
   const entries = readdirSync(keeper.dataDirectory, { recursive: true, withFileTypes: true });
   const paths = entries

@@ -10,8 +10,10 @@ const MEBIBYTES = 32;
 
 function chunkCount({ dataDirectory }: Daemon): number {
   const stores = join(dataDirectory, "stores");
-  const files = join(stores, readdirSync(stores)[0]!, "files");
-  return existsSync(files) ? readdirSync(files).filter(({ length }) => length === 64).length : 0;
+  return readdirSync(stores)
+    .map((store) => join(stores, store, "files"))
+    .flatMap((files) => (existsSync(files) ? readdirSync(files) : []))
+    .filter(({ length }) => length === 64).length;
 }
 
 it("a file survives kill -9 in the middle of an upload and of a transfer, and is freed in the end", async () => {
@@ -21,7 +23,6 @@ it("a file survives kill -9 in the middle of an upload and of a transfer, and is
   writeFileSync(source!, content);
   writeFileSync(huge!, "");
   truncateSync(huge!, 2 ** 30 + 1);
-  await ann.answer("store", "upgrade");
   expectRefusal(await ann.run(["put", "photo", `@${huge}`]), "at most 1073741824 bytes");
 
   const upload = ann.spawn("put", "photo", "-");
@@ -32,6 +33,7 @@ it("a file survives kill -9 in the middle of an upload and of a transfer, and is
   expect(await once(upload, "exit")).toEqual([1, null]);
   await ann.start();
   expectRefusal(await ann.run(["get", "photo"]), "not found");
+  await ben.answer("store", "files", "--fetch", "on-demand");
   await ann.answer("put", "photo", `@${source}`);
   await ben.answer("store", "sync");
   expect(await ben.answer("list")).toMatch(/photo +\(file \w{8}, 32\.0 MiB\)/);

@@ -46,7 +46,8 @@ describe.skipIf(versionOf("promtool", "--version") === undefined)("promtool acce
     expect(nodeMetrics).toMatch(/^lattice_http_requests_total\{/m);
     expect.soft(problemsIn(nodeMetrics)).toEqual([]);
     const keeperMetrics = await scrape((JSON.parse(ofKeeper) as { metrics: string }).metrics);
-    expect(keeperMetrics).toMatch(/^lattice_keeper_teams 1$/m);
+    // The team, and the account of its owner as a guest.
+    expect(keeperMetrics).toMatch(/^lattice_keeper_teams 2$/m);
     expect.soft(problemsIn(keeperMetrics)).toEqual([]);
   });
 

@@ -15,7 +15,7 @@ async function startTeam(count: number, window: string): Promise<SharedStore[]> 
   await owner!.answer("store", "create", "team", "--root");
   await owner!.answer("store", "create", "notes", "--parent", "team", "--window", window);
   for (const other of others)
-    await other.answer("join", await owner!.answer("--store", "team", "peer", "invite"));
+    await other.answer("team", "join", await owner!.answer("--store", "team", "peer", "invite"));
   const notes = [owner!, ...others].map((node) => new SharedStore(node, "notes"));
   for (const each of notes) await each.shows("count", /^0$/);
   return notes;

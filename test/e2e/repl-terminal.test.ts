@@ -81,7 +81,7 @@ describe.skipIf(!hasTmux)("the prompt in a terminal (skipped if tmux is not inst
     screen.press("C-c");
     await screen.until((text) => text.includes("(press Ctrl-D or type quit to leave)") && atPrompt(text));
 
-    screen.enter(`join ${token}`);
+    screen.enter(`team join ${token}`);
     await screen.until((text) => /join: connecting … \d+ s$/.test(lastLine(text)));
     screen.press("C-c");
     const after = await screen.until(atPrompt);

@@ -1,7 +1,7 @@
 /** A program opens the folder of a running daemon. */
 import { expect, it } from "vitest";
 import { openMap } from "../../packages/runtime/src/index.ts";
-import { expectRefusal, newNode, startNode } from "../harness/daemons/index.ts";
+import { expectRefusal, startNode } from "../harness/daemons/index.ts";
 
 const OFFLINE = { listen: [] };
 
@@ -19,17 +19,3 @@ it.each(["stop", "kill"] as const)(
     expectRefusal(await daemon.run(["--daemon"]), `is in use by process ${process.pid}`);
   },
 );
-
-it("a daemon of release 0.5 does not share, also with the socket of a killed successor there", async () => {
-  const killed = await startNode();
-  await killed.kill();
-  const old = newNode({ release: "0.5", directory: killed.dataDirectory });
-  await old.start();
-  await expect(openMap(old.dataDirectory, OFFLINE)).rejects.toMatchObject({
-    code: "in-use",
-    message: expect.stringMatching(`in use by process ${old.pid}: stop it.* Lattice 0.6 or later`),
-  });
-  await old.stop();
-  await using map = await openMap(old.dataDirectory, OFFLINE);
-  await map.set("city", "Bern");
-});

@@ -8,15 +8,15 @@ import { until } from "../harness/until.ts";
 const alice = sharedNode();
 const bob = sharedNode();
 const carol = sharedNode();
-let store: string;
+const store = "shared";
 
 beforeAll(async () => {
   await Promise.all(
     [alice, bob, carol].map((node, at) => node.answer("node", "set-name", ["alice", "bob", "carol"][at]!)),
   );
-  store = await alice.answer("store", "create", "shared", "--root");
-  await bob.answer("join", await alice.answer("peer", "invite"));
-  await carol.answer("join", await alice.answer("peer", "invite", "--role", "admin"));
+  await alice.createWithoutAccount(store);
+  await bob.joinWithoutAccount(await alice.answer("peer", "invite"));
+  await carol.joinWithoutAccount(await alice.answer("peer", "invite", "--role", "admin"));
   await syncAll(alice, bob, carol);
 });
 
@@ -65,7 +65,8 @@ describe("after two concurrent writes", () => {
 
   it("debug prints tips, log, intention, floating, forks and digest", async () => {
     const tips = await bob.json<{ tips: { name: string; seq: number; id: string }[] }>("debug", "tips");
-    expect(tips.tips.map(({ name }) => name).sort()).toEqual(["alice", "bob", "carol"]);
+    // The keys of the two invites have no name.
+    expect(tips.tips.map(({ name }) => name).sort()).toEqual(["", "", "alice", "bob", "carol"]);
     expect(await bob.answer("debug", "tips")).toMatch(/AUTHOR +(NAME +)?SEQ +/);
 
     const log = (await bob.answer("debug", "log", "--limit", "0")).split("\n");

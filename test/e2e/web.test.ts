@@ -16,13 +16,15 @@ async function startServing(env: NodeJS.ProcessEnv = {}) {
   return { node, ready, token, url: new URL(ready.web).origin };
 }
 
-it("the link that the daemon prints works once, and node link prints a new one", async () => {
+it("the daemon logs only its address, and each link from node link works once", async () => {
   const { node, ready, token, url } = await startServing();
-  expect(ready.web).toMatch(/^http:\/\/localhost:\d+\/\?token=[\w-]{43}$/);
-  expect(ready.web).not.toContain(token);
-  const visit = await fetch(ready.web, { redirect: "manual" });
+  expect(ready.web).toBe(url);
+  const link = await node.answer("node", "link");
+  expect(link).toMatch(/^http:\/\/localhost:\d+\/\?token=[\w-]{43}$/);
+  expect(link).not.toContain(token);
+  const visit = await fetch(link, { redirect: "manual" });
   expect([visit.status, visit.headers.get("location")]).toEqual([303, "/"]);
-  expect((await fetch(ready.web, { redirect: "manual" })).status).toBe(401);
+  expect((await fetch(link, { redirect: "manual" })).status).toBe(401);
   const another = await node.answer("node", "link");
   expect(new URL(another).origin).toBe(url);
   expect((await fetch(another, { redirect: "manual" })).status).toBe(303);
@@ -40,8 +42,9 @@ it("a node stops at once even if HTTP streams are open, and tells their clients"
 });
 
 it("the log is JSON if a program reads it, follows the log level and contains no secrets", async () => {
-  const { node, ready, token, url } = await startServing({ LATTICE_LOG_LEVEL: "debug" });
-  await fetch(ready.web, { redirect: "manual" });
+  const { node, token, url } = await startServing({ LATTICE_LOG_LEVEL: "debug" });
+  const link = await node.answer("node", "link");
+  await fetch(link, { redirect: "manual" });
   await fetch(`${url}/api/NodeService/GetStatus`, { headers: { authorization: `Bearer ${token}` } });
   await node.answer("store", "create", "notes", "--root");
   await node.stop();
@@ -58,7 +61,7 @@ it("the log is JSON if a program reads it, follows the log level and contains no
     "lattice.daemon.v1.NodeService/GetStatus",
   ]);
   expect(errors).not.toContain(token);
-  expect(errors).not.toContain(new URL(ready.web).searchParams.get("token"));
+  expect(errors).not.toContain(new URL(link).searchParams.get("token"));
 });
 
 it("--no-web serves nothing and creates no token", async () => {

@@ -1,8 +1,7 @@
 /** A keeper on three machines under random faults. `LATTICE_FLEET_MINUTES` sets how long they last: ten in soak, otherwise two. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { effort, SEED } from "../harness/effort.ts";
-import { releasesFrom } from "../harness/releases/index.ts";
+import { effort } from "../harness/effort.ts";
 import { BUCKET_STRIKES } from "./bucket-faults.ts";
 import { Devices } from "./devices/devices.ts";
 import { Faults, FAULTS } from "./faults.ts";
@@ -27,8 +26,7 @@ const STEPS_MIN = {
 };
 
 describe.skipIf(!HAS_PROGRAMS)("a keeper whose machines, database and bucket fail", () => {
-  const releases = releasesFrom("0.4");
-  const devices = new Devices(releases[SEED % releases.length]!);
+  const devices = new Devices();
 
   it(
     "loses nothing that it has confirmed without saying so, and sends nothing to removed members",

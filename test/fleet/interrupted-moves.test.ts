@@ -19,10 +19,19 @@ import { DirectoryBackup, readRecords, readSealed, writeSealed } from "../../pac
 import { readRestored, RESTORE_NOTICE_MS } from "../../packages/keeper/src/internal.ts";
 import { LatticeError } from "../../packages/model/src/index.ts";
 import { assertHasKeys, publicKeysOf } from "../../packages/runtime/src/keeper/fleet/open-engines.ts";
-import { exportKeeper, importKeeper, verifyKeeper } from "../../packages/runtime/src/keeper/index.ts";
+import {
+  exportKeeper as exportWith,
+  type ImportOptions,
+  importKeeper,
+  verifyKeeper,
+} from "../../packages/runtime/src/keeper/index.ts";
 import { loadKeys } from "../../packages/runtime/src/keeper/keeper-keys.ts";
 import { BUCKET_KEYS, HAS_ENGINES, Postgres, Seaweed, sql } from "../harness/engines/index.ts";
 import { temporaryDirectory } from "../harness/temporary-directory.ts";
+
+/** The tests share their options between imports and exports. */
+const exportKeeper = (target: string, { isFinal: _isFinal, ...options }: ImportOptions) =>
+  exportWith(target, options);
 
 const ARCHIVE = join(import.meta.dirname, "../../packages/keeper/test/keeper-directory-2.tar.gz");
 const bucketKeys = {

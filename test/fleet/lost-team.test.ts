@@ -5,8 +5,7 @@ import { HAS_PROGRAMS, openScene, WITHOUT_RELAYS } from "./scene.ts";
 import { Team } from "./team.ts";
 
 describe.skipIf(!HAS_PROGRAMS)("a process that has lost its team", () => {
-  // These are the oldest devices with accounts. The rolling update has those of the latest release.
-  const devices = new Devices("0.4");
+  const devices = new Devices();
 
   it("passes no write to a member who was removed elsewhere", async () => {
     const scene = await openScene(devices, { count: 2, flags: WITHOUT_RELAYS });

@@ -1,19 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { effort } from "../harness/effort.ts";
-import { LATEST_RELEASE } from "../harness/releases/index.ts";
 import { Devices } from "./devices/devices.ts";
 import { HAS_PROGRAMS, openScene } from "./scene.ts";
 import { expectTodaysSchema, openLongTransaction } from "./schema.ts";
 import { Team } from "./team.ts";
 
-describe.skipIf(!HAS_PROGRAMS)(`a keeper of ${LATEST_RELEASE} that is updated one process at a time`, () => {
-  const devices = new Devices(LATEST_RELEASE);
+describe.skipIf(!HAS_PROGRAMS)("a keeper that is updated one process at a time", () => {
+  const devices = new Devices();
 
   it(
     "migrates its schema, hands over its teams, fails no write, and can go back",
     { timeout: 900_000 },
     async () => {
-      const scene = await openScene(devices, { release: LATEST_RELEASE, hasCables: false });
+      const scene = await openScene(devices, { isPrevious: true, hasCables: false });
       const { fleet } = scene;
       // With turn 1, a node and a page of the release write during the update, and those of today recover.
       const teams = await Promise.all(effort([1], [0, 2]).map((turn) => Team.create(scene, turn)));

@@ -35,7 +35,7 @@ export interface Scene {
 /** By default, three processes with their engines and cables, until the end of the test. A failed test leaves their log behind. */
 export async function openScene(
   devices: Devices,
-  options: Partial<Pick<FleetOptions, "count" | "flags" | "hasCables" | "release">> = {},
+  options: Partial<Pick<FleetOptions, "count" | "flags" | "hasCables" | "isPrevious">> = {},
 ): Promise<Scene> {
   const directory = temporaryDirectory();
   const resources = new AsyncDisposableStack();

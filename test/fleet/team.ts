@@ -126,8 +126,7 @@ export class Team {
     });
     expect(await device.call("privateTitles"), who).toEqual([person.name]);
     if (!this.members.includes(person)) return;
-    // Release 0.4 does not show the notice.
-    if (hasLostWrites && !device.kind.endsWith("0.4")) expect(notices, who).not.toEqual([]);
+    if (hasLostWrites) expect(notices, who).not.toEqual([]);
     const members = this.members.map(({ name }) => name).toSorted();
     expect(await device.call("readTeam"), who).toEqual({ rows: this.#rows, members });
   }

@@ -235,11 +235,11 @@ async function useAll({ type, world }: Sample, rows: readonly StoredRow[]): Prom
 
 async function ask(store: Store, method: string, request: object): Promise<void> {
   if (store.type.methods.get(method)!.kind !== "stream") {
-    await store.call(method, request);
+    await store.state!.call(method, request);
     return;
   }
   // After an event with a token, the stream waits for changes.
-  for await (const event of store.subscribe(method, request)) {
+  for await (const event of store.state!.subscribe(method, request)) {
     if ((event as { resume: Uint8Array }).resume.length > 0) break;
   }
 }

@@ -46,7 +46,7 @@ describe.each(samples)("a $type.type", (sample) => {
       fuzzRuns(1500),
     );
     // The store still answers.
-    await expect(store.call("count", {})).resolves.toBeDefined();
+    await expect(store.state!.call("count", {})).resolves.toBeDefined();
     await store.close();
   });
 
@@ -71,8 +71,8 @@ function parsed(message: StoreMethod["info"]["I"], bytes: Uint8Array): object | 
 }
 
 async function ask(store: Store, name: string, request: object): Promise<object> {
-  if (store.type.methods.get(name)!.kind !== "stream") return await store.call(name, request);
-  for await (const event of store.subscribe(name, request)) {
+  if (store.type.methods.get(name)!.kind !== "stream") return await store.state!.call(name, request);
+  for await (const event of store.state!.subscribe(name, request)) {
     if ((event as { resume: Uint8Array }).resume.length > 0) return event;
   }
   return {};

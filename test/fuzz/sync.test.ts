@@ -35,7 +35,7 @@ const hello: Frame = {
     genesisHash: store.genesisHash,
     fingerprint: new Uint8Array(40),
     frontierDigest: new Uint8Array(32),
-    level: 1,
+    level: 4,
     schema: 1,
     tree: true,
   },
@@ -157,7 +157,7 @@ describe("a join", () => {
       genesisHash: store.genesisHash,
       secret: sha256(utf8("secret")),
       nodeName: "laptop",
-      level: 1,
+      level: 4,
       addresses: ["/ip4/10.0.0.1/tcp/4001"],
     },
   ].map((request) => sync.JoinRequest.toBinary(request));
@@ -191,7 +191,7 @@ describe("a join", () => {
           genesisHash: store.genesisHash,
           secret: new Uint8Array(32),
           nodeName: "",
-          level: 1,
+          level: 4,
           addresses: [],
         };
         const asked = requestJoin(channelOf([reply]), { clock: still, ...request });

@@ -29,5 +29,7 @@ export async function until(check: Check<unknown>): Promise<unknown> {
     // Pauses grow with the wait, so that short waits end soon and long ones leave the processor to others.
     await (waitedMs < 10 ? nextTurn() : delay(Math.min(waitedMs / 5, PAUSE_MS_MAX)));
   }
+  // The summary of a run shows only the message, so that names the last failure too.
+  if (failure.cause instanceof Error) failure.message += ` (${failure.cause.message})`;
   throw failure;
 }

@@ -121,22 +121,22 @@ describe("a store whose type has its own copy of @lattice/store", () => {
   afterAll(async () => await store.close().catch(() => undefined));
 
   it("answers, and records the reason of a refusal", async () => {
-    expect(await store.call("sign", { text: "ada" })).toEqual({ text: "ada" });
-    const before = store.digest();
-    await store.call("sign", { text: "rude" });
-    const { id } = store.replica.ownTip();
+    expect(await store.state!.call("sign", { text: "ada" })).toEqual({ text: "ada" });
+    const before = store.state!.digest();
+    await store.state!.call("sign", { text: "rude" });
+    const { id } = store.replica.ownChain.tip();
     expect(store.replica.projection.poisonReason(id)).toBe("refused: be kind");
     expect(store.replica.projection.app.table("entries").count()).toBe(1);
-    expect(store.digest()).not.toEqual(before);
+    expect(store.state!.digest()).not.toEqual(before);
   });
 
   it("returns the errors of commands unchanged", async () => {
-    await expect(store.call("sign", { text: "" })).rejects.toMatchObject({ code: "too-large" });
+    await expect(store.state!.call("sign", { text: "" })).rejects.toMatchObject({ code: "too-large" });
   });
 
   it("reports damage as damage, not as a refusal", async () => {
     const refused = store.replica.projection.poisonCount();
-    await expect(store.call("sign", { text: "damaged" })).rejects.toMatchObject({ code: "corrupt" });
+    await expect(store.state!.call("sign", { text: "damaged" })).rejects.toMatchObject({ code: "corrupt" });
     expect(store.replica.projection.poisonCount()).toBe(refused);
   });
 });

@@ -113,7 +113,8 @@ describe("the command", () => {
       script.input.end(lines.map((line) => `${line}\r\n`).join(""));
       expect([await script.ended, script.errors]).toEqual([0, expect.not.stringContaining("error")]);
     }
-    expect(readdirSync(join(home, "first/stores"))).toEqual([]);
+    // Only the account is left.
+    expect(readdirSync(join(home, "first/stores"))).toHaveLength(1);
     expect(readFileSync(join(home, "copy")).equals(readFileSync(join(home, "photo")))).toBe(true);
   });
 

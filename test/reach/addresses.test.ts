@@ -32,6 +32,20 @@ describe("a node", { concurrent: !IS_MEASURING }, () => {
     expect((await sent()).toSorted()).toEqual(outside.slice(0, 3));
   });
 
+  test("binds only the loopback if it listens only there, also to reach another machine", async ({
+    internet,
+  }) => {
+    const [ann, server] = await Promise.all([
+      internet.member("ann", await internet.home(), "--listen", "127.0.0.1", "--browsers"),
+      internet.member("server", internet),
+    ]);
+    await server.share(ann);
+    await server.answer("put", "city", "Bern");
+    await ann.shows("city", "Bern");
+    const sockets = (await ann.machine.sh("ss -Hnau; ss -Hnlt")).trim().split("\n");
+    expect(new Set(sockets.map((line) => /(\S+):\d+ /.exec(line)![1]))).toEqual(new Set(["127.0.0.1"]));
+  });
+
   test("leaves a stranger alone that has a member's private address in another network", async ({
     internet,
   }) => {

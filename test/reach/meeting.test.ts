@@ -44,7 +44,7 @@ describe("two members meet", { concurrent: !IS_MEASURING }, () => {
     await back.run(["node", "identity", "import", "-"], await ann.answer("node", "identity", "export", "-"));
     await back.moveTo(homes[0]);
     await back.start();
-    await back.answer("join", await ben.answer("peer", "link"));
+    await back.answer("team", "join", await ben.answer("peer", "link"));
     await back.answer("put", "k", `${await back.answer("get", "k")} and after`);
     await ben.shows("k", "before and after");
     await back.reaches(ben, "through server");
@@ -59,11 +59,11 @@ describe("two members meet", { concurrent: !IS_MEASURING }, () => {
     ]);
     await ann.share();
     const invite = await ann.answer("peer", "invite");
-    expect((await ben.run(["join", invite])).err).toMatch(
+    expect((await ben.run(["team", "join", invite])).err).toMatch(
       /forward its port.*nothing listens on this port \(.*\/tcp\/4000/,
     );
     await home.forward(4000, ann);
-    await ben.answer("join", invite);
+    await ben.answer("team", "join", invite);
     await ann.reaches(ben, "direct");
     await ann.answer("put", "k", "v");
     await ben.shows("k", "v");

@@ -55,7 +55,7 @@ async function measure(server: Member, members: Member[]): Promise<void> {
 /** Lets the members join that have not yet, and waits until all are connected without a relay. */
 async function gather(server: Member, members: Member[]): Promise<Member[]> {
   for (const member of members.slice((await server.peers()).length))
-    await member.answer("join", await server.answer("peer", "invite"));
+    await member.joinWithoutAccount(await server.answer("peer", "invite"));
   const routes = ["direct", ...Array<string>(members.length - 1).fill("same network")];
   for (const member of members)
     await until(async () =>

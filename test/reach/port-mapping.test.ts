@@ -38,7 +38,7 @@ test.concurrent.for([
     await ann.share();
     expect(await forwarded()).toEqual([]);
 
-    await ben.answer("join", await ann.answer("peer", "invite"));
+    await ben.answer("team", "join", await ann.answer("peer", "invite"));
     expect(await ben.answer("peer", "why", "ann")).toContain(`direct, at /ip4/${OUTSIDE}/`);
     const inside = `${ann.host}:${await ann.port()}`;
     expect(await forwarded()).toEqual([inside, inside]);

@@ -43,7 +43,7 @@ describe("a relay", { concurrent: !IS_MEASURING }, () => {
     const { ann, ben, server } = await twoHomes(internet, { isSymmetric: true });
     await server.share(ann, ben);
     await ann.reaches(ben, "through server");
-    await server.answer("store", "upgrade", "--yes");
+    await server.answer("store", "files", "--fetch", "on-demand");
     const content = randomBytes(1 << 20).toString("hex");
     await until(async () => expect((await ann.run(["put", "photo", "-"], content)).err).toBe(""));
     await until(async () => expect((await ben.answer("get", "photo")) === content).toBe(true));
@@ -94,7 +94,7 @@ describe("a relay", { concurrent: !IS_MEASURING }, () => {
     await ann.answer("store", "create", "--root", "private");
     const value = randomBytes(200_000).toString("hex");
     await ann.answer("--store", "private", "put", "k", value);
-    await ben.answer("join", await ann.answer("--store", "private", "peer", "invite"));
+    await ben.joinWithoutAccount(await ann.answer("--store", "private", "peer", "invite"));
     expect(await ben.answer("--store", "private", "get", "k", "--raw")).toBe(value);
     expect(await server.answer("store", "list")).not.toContain("private");
   });
@@ -107,13 +107,13 @@ describe("a relay", { concurrent: !IS_MEASURING }, () => {
     // The server is only a reader.
     await ann.share();
     await ann.answer("peer", "connect", `${server.host}:${await server.port()}`);
-    await server.answer("join", await ann.answer("peer", "invite", "--role", "reader"));
-    await ben.answer("join", await ann.answer("peer", "invite", "--role", "admin"));
+    await server.joinWithoutAccount(await ann.answer("peer", "invite", "--role", "reader"));
+    await ben.joinWithoutAccount(await ann.answer("peer", "invite", "--role", "admin"));
     await ben.reaches(server, "direct");
     const invite = await ann.answer("peer", "invite", "--wait", "all");
     await ann.kill();
 
-    await cleo.answer("join", invite);
+    await cleo.answer("team", "join", invite);
     await cleo.reaches(ben, "through server");
     await cleo.answer("put", "from", "cleo");
     await ann.start();

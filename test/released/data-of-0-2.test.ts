@@ -24,4 +24,4 @@ itGoesOnInMesh({
   ],
 });
 
-itGoesOnInCluster("0.2", { revision: 3, user: "root:secret" });
+itGoesOnInCluster("0.2", { revision: 3, user: "root:secret", latest: "c3" });

@@ -1,7 +1,7 @@
 import { itGoesOnInCluster } from "./later-in-cluster.ts";
-import { itGoesOnInMesh } from "./later-in-mesh.ts";
+import { itGoesOnInMesh, type OldTeam } from "./later-in-mesh.ts";
 
-itGoesOnInMesh({
+const team: OldTeam = {
   release: "0.3",
   root: "team",
   owner: "laptop",
@@ -15,6 +15,9 @@ itGoesOnInMesh({
     ["tables", "list issues", /a1 .*4 +first [^]*a2 .*7 +second /],
     ["journal", "count", /^1$/],
   ],
-});
+};
+
+itGoesOnInMesh(team);
+itGoesOnInMesh({ ...team, updatedTo: "0.6", hasExport: false });
 
 itGoesOnInCluster("0.3", { revision: 2 });

@@ -6,8 +6,6 @@ const account = { release: "0.4", owner: "laptop", hasKeeper: true } as const;
 itGoesOnInMesh({
   ...account,
   root: "flat",
-  // The other team is in the same directories, and is updated directly.
-  isUpdatedStepByStep: true,
   data: "team-data",
   file: ["team-data", "2f55905fcbc667f9"],
   reads: [["team-data", "list", /kept +by cara\nlater +new key\nplan +secret/]],

@@ -1,12 +1,11 @@
-/** What only releases from 0.3 on can share with today's code: people, encryption, windows and keepers, all in one team. */
+/** What the previous release shares with today's code: people, encryption, windows and keepers, all in one team. */
 import { describe, expect, it } from "vitest";
 import { expectRefusal, newKeeper, type Daemon } from "../harness/daemons/index.ts";
-import { releasesFrom, sampleOf } from "../harness/releases/index.ts";
 import { until } from "../harness/until.ts";
 import {
   expectPhoto,
   expectWhole,
-  founder,
+  found,
   nodeOf,
   putPhoto,
   tablesAt,
@@ -14,25 +13,28 @@ import {
   type Build,
 } from "./teams/kept-team.ts";
 
-/** A build creates the team, and the other one joins. Release 0.3 has a lower level, and no accounts. */
-const PAIRS = sampleOf(releasesFrom("0.3"), ["0.3"]).flatMap(
-  (release): { creator: Build; others: Build }[] => [
-    { creator: release, others: "today" },
-    { creator: "today", others: release },
-  ],
-);
+/** A build creates the team, and the other one joins. */
+const PAIRS: readonly { creator: Build; others: Build }[] = [
+  { creator: "previous", others: "today" },
+  { creator: "today", others: "previous" },
+];
 
 describe("an encrypted team", () => {
   it.each(PAIRS)(
     "of $creator meets a member through a keeper of $others, adds a device, and locks the member out",
     async ({ creator, others }) => {
-      const keeper = newKeeper(others === "today" ? {} : { release: others });
-      const [ben, phone] = await Promise.all([nodeOf(others), nodeOf(others), keeper.start()]);
-      const ann = await founder(creator, await keeper.token(), { others });
+      const keeper = newKeeper({ isPrevious: others === "previous" });
+      const [ann, ben, phone] = await Promise.all([
+        nodeOf(creator),
+        nodeOf(others),
+        nodeOf(others),
+        keeper.start(),
+      ]);
+      await found(ann, creator, await keeper.token());
       await ben.answer("node", "set-name", "ben");
       await expectToMeetThroughKeeper({ ann, ben });
       await ben.start();
-      await phone.answer("join", await teamAt(ann).answer("device add"));
+      await phone.answer("account", "join", await ann.answer("account", "link", "--no-wait"), "--yes");
       await expectToLockOutBen({ ann, ben, phone });
     },
   );
@@ -44,7 +46,7 @@ async function expectToMeetThroughKeeper({ ann, ben }: Record<"ann" | "ben", Dae
   await teamAt(ann).answer("store wait keeper");
   await ann.stop();
 
-  await ben.answer("join", invite);
+  await ben.answer("team", "join", invite);
   await expectWhole(ben);
   await tablesAt(ben).answer("update issues a1 rank=5 --wait keeper");
   await putPhoto(ben, "reply");
@@ -60,7 +62,7 @@ async function expectToLockOutBen({
   phone,
 }: Record<"ann" | "ben" | "phone", Daemon>): Promise<void> {
   await until(() => teamAt(ben).answer("put kept 1 --wait ann"));
-  // That receipt may be the phone's, and release 0.3 cuts without a sync.
+  // That receipt may be the phone's.
   await teamAt(ann).shows("get kept", /^1$/);
 
   await teamAt(ann).answer("peer revoke ben --yes");

@@ -19,10 +19,10 @@ const WITHOUT_INITIAL: ServerProgram = {
   },
 };
 
-/** At `revision`, the key `color` has the value `c1`. */
+/** At `revision`, the key `color` has the value `c1`. In the end, it has `latest`. */
 export function itGoesOnInCluster(
   release: Release,
-  { revision, user }: { revision: number; user?: string },
+  { revision, user, latest = "c2" }: { revision: number; user?: string; latest?: string },
 ): void {
   const ask = ({ address }: MemberProcess, line: string): Promise<string> =>
     runCluster(...line.split(" "), "--endpoints", address, ...(user ? ["--user", user] : []));
@@ -30,6 +30,17 @@ export function itGoesOnInCluster(
     await until(() => ask(member, `get color --rev ${revision}`)),
     await ask(member, "get a --from-key"),
   ];
+
+  // Release 0.1 has left no snapshot.
+  if (release !== "0.1")
+    it(`a snapshot of ${release} restores a cluster, with its history`, async () => {
+      const directory = temporaryDirectory();
+      unpackReleasedData(release, directory);
+      const restored = await LoneProcess.create(CURRENT);
+      await runCluster("snapshot", "restore", join(directory, "n1.snapshot"), ...restored.restoreFlags);
+      restored.start();
+      expect(await contentOf(restored)).toEqual(["c1", expect.stringMatching(`color\\s+${latest}`)]);
+    });
 
   it(`a cluster member of ${release} is compacted, saved and replaced`, async () => {
     const directory = temporaryDirectory();

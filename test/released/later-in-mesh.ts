@@ -7,15 +7,13 @@ import {
   expectRefusal,
   IN_PROCESS,
   newKeeper,
-  newNode,
   SharedStore,
   startNode,
   temporaryDirectory,
   type Daemon,
 } from "../harness/daemons/index.ts";
 import type { KeeperDaemon } from "../harness/daemons/keeper-daemon.ts";
-import { RELEASES, unpackReleasedData, type Release } from "../harness/releases/index.ts";
-import { effort } from "../harness/effort.ts";
+import { unpackReleasedData, type Release } from "../harness/releases/index.ts";
 import { until } from "../harness/until.ts";
 
 /** A store, a command, and what it prints. */
@@ -37,24 +35,18 @@ export interface OldTeam {
   readonly hasKeeper?: boolean;
   /** The release has left a signed export of it. */
   readonly hasExport?: boolean;
-  /** Its owner and keeper run each later release before today's. Soak tries both ways for every team. */
-  readonly isUpdatedStepByStep?: boolean;
+  /** Its nodes and its keeper have run each release up to this one since then. */
+  readonly updatedTo?: Release;
   readonly env?: NodeJS.ProcessEnv;
 }
 
 export function itGoesOnInMesh(team: OldTeam): void {
-  const later = RELEASES.slice(RELEASES.indexOf(team.release) + 1);
-  const usualWay = team.isUpdatedStepByStep ? later : [];
-  const allWays = later.length > 0 ? [[], later] : [[]];
-  for (const way of effort([usualWay], allWays))
-    it(`"${team.root}" goes on after ${[team.release, ...way, "today"].join(" -> ")}`, () =>
-      expectToGoOn(team, way));
+  const updates = team.updatedTo ? `, updated to ${team.updatedTo},` : "";
+  it(`"${team.root}" of ${team.release}${updates} goes on`, () => expectToGoOn(team));
 }
 
-async function expectToGoOn(team: OldTeam, way: readonly Release[]): Promise<void> {
-  const story = new Story(team);
-  for (const release of way) await story.runOn(release);
-  await story.play();
+function expectToGoOn(team: OldTeam): Promise<void> {
+  return new Story(team).play();
 }
 
 class Story {
@@ -66,22 +58,7 @@ class Story {
     this.#team = team;
     this.#reads = [...team.reads];
     unpackReleasedData(team.release, this.#directory);
-  }
-
-  async runOn(release: Release): Promise<void> {
-    const { owner, root, hasKeeper, env } = this.#team;
-    await newNode({ release, env, directory: this.#path(owner) }).answer(
-      "--embedded",
-      "--store",
-      root,
-      "store",
-      "status",
-    );
-    if (!hasKeeper) return;
-    const keeper = await this.#keeper(release);
-    // Release 0.4 adds checksums to a team of 0.3, and then fails.
-    await keeper.run(["keeper", "backup"]);
-    await keeper.stop();
+    if (team.updatedTo) unpackReleasedData(`${team.release}-to-${team.updatedTo}`, this.#directory);
   }
 
   async play(): Promise<void> {
@@ -103,7 +80,7 @@ class Story {
     await this.#expectWhole(ada, ben);
 
     await this.#checkpoint(ada, ben);
-    if (keeper) await ada.answer("device remove phone --force --yes");
+    if (keeper) await ada.answer("peer revoke --device phone --force --yes");
     await ada.answer("peer revoke ben --yes");
     await this.#write(ada, "removed");
     await until(async () => expectRefusal(await ben.run("store sync"), "has removed this node"));
@@ -167,7 +144,7 @@ class Story {
     const restored = newKeeper({ directory: await this.#backUp(keeper), port: keeper.port });
     await keeper.stop();
     const [recovered] = await Promise.all([this.#node("recovered"), restored.start()]);
-    await recovered.node.answer("person", "recover", ...words);
+    await recovered.node.answer("team", "join", ...words);
     await this.#expectWhole(recovered);
     await Promise.all([recovered.node.stop(), restored.stop()]);
     expect([await keeper.errors, await restored.errors]).toEqual(["", ""]);
@@ -201,8 +178,8 @@ class Story {
     return new SharedStore(await startNode({ ...IN_PROCESS, env, directory: this.#path(name) }), root);
   }
 
-  async #keeper(release?: Release): Promise<KeeperDaemon> {
-    const keeper = newKeeper({ release, directory: this.#path("keeper") });
+  async #keeper(): Promise<KeeperDaemon> {
+    const keeper = newKeeper({ directory: this.#path("keeper") });
     await keeper.start("--backup", this.#path("keeper-backup"));
     return keeper;
   }

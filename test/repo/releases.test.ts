@@ -1,29 +1,22 @@
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { VERSION } from "../../packages/runtime/src/version.ts";
+import { VERSION } from "../../packages/model/src/version.ts";
 import { PACKAGE_PARENTS } from "../../scripts/workspace.ts";
 import { RELEASES } from "../harness/releases/index.ts";
 
 const root = join(import.meta.dirname, "../..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
-test("the manifests, the deployments and the table of releases have the version of the code", () => {
+test("the manifests and the deployments have the version of the code", () => {
   const manifests = globSync(["package.json", `${PACKAGE_PARENTS}/*/package.json`], { cwd: root });
   const versions = manifests.map((path) => (JSON.parse(read(path)) as { version: string }).version);
   expect(new Set(versions)).toEqual(new Set([VERSION]));
   for (const path of globSync("deploy/**/*.yaml", { cwd: root, exclude: ["**/alerts.yaml"] }))
     expect(read(path)).toContain(`localhost/lattice:${VERSION}\n`);
-  expect(read("docs/run/releases.md")).toContain(`| this code | ${VERSION} |`);
 });
 
-test("the tests run each earlier release in that table, and go on with its data", () => {
-  expect(read("docs/run/releases.md").match(/(?<=^\| )[\d.]+(?= \| `[0-9a-f]+` \|)/gm)).toEqual(RELEASES);
+test("the tests go on with the data of each release", () => {
   const files = RELEASES.map((release) => `test/released/data-of-${release.replace(".", "-")}.test.ts`);
   expect(files.filter((path) => !existsSync(join(root, path)))).toEqual([]);
 });
-
-test.each(globSync(`${PACKAGE_PARENTS}/*/src/compat/*.ts`, { cwd: root }))(
-  "%s has a header that names the release that needs it",
-  (path) => expect(read(path)).toMatch(/^\/\*\*(?:(?!\*\/)[^])*[Rr]eleases?[\s*]+\d+\.\d+/),
-);

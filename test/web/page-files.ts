@@ -1,37 +1,32 @@
 /** The files that a site serves, by their paths. */
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type BuildOptions } from "esbuild";
 import { packageFolder } from "../../scripts/workspace.ts";
-import { releasedPackages, type Release } from "../harness/releases/index.ts";
+import { previousPackages } from "../harness/releases/index.ts";
 
 export type PageFiles = ReadonlyMap<string, Uint8Array | string>;
 
 /** `@lattice/browser` as it is published. */
-const BUNDLE = join(import.meta.dirname, "../../packages/sdk/browser/dist/page/index.js");
+const BUNDLE = join(import.meta.dirname, "../../packages/sdk/browser/dist/page");
 
 const HTML = `<!doctype html><link rel="icon" href="data:,"><script type="module" src="/main.js"></script>`;
 
-/** Test files share their process, so each of these is built once. */
-const memberPages = new Map<string, Promise<PageFiles>>();
+/** Test files share their process, so this is built once. */
+let builtMemberPage: Promise<PageFiles> | undefined;
 
-/** member.program.ts and its worker, with this bundle of `@lattice/browser`. */
-export function memberPage(bundle = BUNDLE): Promise<PageFiles> {
+/** member.program.ts and its worker. */
+export function memberPage(): Promise<PageFiles> {
   const entryPoints = {
     main: join(import.meta.dirname, "member.program.ts"),
-    // Release 0.2 has no worker.
-    ...(existsSync(join(bundle, "../worker.js")) && {
-      "worker.program": join(import.meta.dirname, "worker.program.ts"),
-    }),
+    "worker.program": join(import.meta.dirname, "worker.program.ts"),
   };
-  const files = memberPages.get(bundle) ?? bundled({ entryPoints }, { browser: join(bundle, "..") });
-  memberPages.set(bundle, files);
-  return files;
+  return (builtMemberPage ??= bundled({ entryPoints }, { browser: BUNDLE }));
 }
 
-/** The program of an app with its worker. Default: today's `@lattice/app`. Releases have that package from 0.3 on. */
-export function appPage(main: string, release?: Release): Promise<PageFiles> {
-  const app = release && join(releasedPackages(release, ["app"]), "node_modules/@lattice/app/dist/page");
+/** The program of an app with its worker, on today's packages or on those of the previous release. */
+export function appPage(main: string, { isPrevious = false } = {}): Promise<PageFiles> {
+  const app = isPrevious && join(previousPackages(["app"]), "node_modules/@lattice/app/dist/page");
   const worker = app
     ? join(app, "page-worker.js")
     : join(import.meta.dirname, "../../packages/sdk/app/src/devices/page-worker.ts");

@@ -104,7 +104,7 @@ describeInBrowser("the todo list", () => {
     const { entries } = await todo.commands.json<{ entries: { key: string }[] }>("list", "--store", "todo");
     const { key } = entries[0]!;
     await other.start();
-    await other.answer("join", await todo.commands.answer("peer", "invite", "--store", "todo"));
+    await other.answer("team", "join", await todo.commands.answer("peer", "invite", "--store", "todo"));
     await until(async () => expect(await listed(other)).toMatch(/\[x\] bread$/m));
 
     await todo.end("SIGTERM");

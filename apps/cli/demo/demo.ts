@@ -14,7 +14,7 @@ try {
   await bob.start();
   await alice.answer("store", "create", "notes", "--root");
   const token = await alice.answer("peer", "invite");
-  await bob.answer("join", token);
+  await bob.answer("team", "join", token);
 
   say("Each writes while the other is disconnected; both write the key `color`.");
   await bob.stop();

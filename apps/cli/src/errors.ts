@@ -7,6 +7,7 @@ import { COMMAND_WORDING } from "./print/wording.ts";
 
 export const EXIT_FAILURE = 1;
 const EXIT_USAGE = 2;
+const MESSAGE_LENGTH_MAX = 2_000;
 /** Base32 that is neither a word nor hex. */
 const TOKEN_LINE = /\b(?=[a-z]*[2-7])(?=[a-f2-7]*[g-z])[a-z2-7]{32,}\b/gi;
 
@@ -14,11 +15,14 @@ const TOKEN_LINE = /\b(?=[a-z]*[2-7])(?=[a-f2-7]*[g-z])[a-z2-7]{32,}\b/gi;
 export class UsageError extends LatticeError {
   constructor(message: string, usage?: string) {
     const stop = message.endsWith("?") ? "" : ";";
-    super(
-      "invalid-argument",
-      hideSecrets(usage === undefined ? message : `${message}${stop} usage: ${usage}`),
-    );
+    const text = shortened(hideSecrets(message));
+    super("invalid-argument", usage === undefined ? text : `${text}${stop} usage: ${usage}`);
   }
+}
+
+/** A message quotes the wrong word, which can be a whole file. */
+function shortened(text: string): string {
+  return text.length <= MESSAGE_LENGTH_MAX ? text : `${text.slice(0, 100)}…${text.slice(-100)}`;
 }
 
 /** Also hides the lines of a wrapped token, which arrive as arguments or commands without its head. */

@@ -1,7 +1,7 @@
 /** Runs a command line and returns its exit code. */
 import { LatticeError, withOutcome } from "@lattice/model";
 import { streamConsole } from "./terminal/console.ts";
-import { exitCodeOf, formatError, ReportedError } from "./errors.ts";
+import { exitCodeOf, formatError, ReportedError, UsageError } from "./errors.ts";
 import { readInvocation, type Invocation } from "./line/invocation.ts";
 import { flushLogs } from "./process/log-output.ts";
 import type { ColorChoice } from "./print/paint.ts";
@@ -15,6 +15,7 @@ export async function main(
 ): Promise<number> {
   let color: ColorChoice = "auto";
   try {
+    if (world.argumentProblem !== undefined) throw new UsageError(world.argumentProblem);
     const isTerminal = world.input.isTTY === true;
     const logsToTerminal = world.errors.isTTY === true;
     const invocation = readInvocation(world.argv, { env: world.env, isTerminal, logsToTerminal });
@@ -27,7 +28,7 @@ export async function main(
     await logs.flushLogs();
     if (!(error instanceof ReportedError)) {
       const console = streamConsole(world, color);
-      console.err(formatError(error, { json: world.argv.includes("--json"), paint: console.paintError }));
+      console.err(formatError(error, { json: hasJsonFlag(world), paint: console.paintError }));
     }
     return exitCodeOf(error);
   }
@@ -38,8 +39,12 @@ export function reportLost(world: World): number {
   const lost = new LatticeError("unavailable", "the connection to the node was lost");
   const error = mayWrite(world.argv) ? withOutcome(lost, "unknown") : lost;
   const console = streamConsole(world);
-  console.err(formatError(error, { json: world.argv.includes("--json"), paint: console.paintError }));
+  console.err(formatError(error, { json: hasJsonFlag(world), paint: console.paintError }));
   return exitCodeOf(error);
+}
+
+function hasJsonFlag({ argv }: World): boolean {
+  return argv.find((word) => word === "--json" || word === "--") === "--json";
 }
 
 /** Loads only what the mode needs, so that help appears immediately. */

@@ -4,9 +4,12 @@
  */
 import { join } from "node:path";
 import type { LatticeClient } from "@lattice/rpc";
-import type { Log } from "@lattice/model";
+import { LatticeError, type Log } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
+import type { daemon } from "@lattice/proto";
 import type { ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import type { ClusterSettings } from "./cluster/endpoint-words.ts";
+import { linkCommand } from "./link-command.ts";
 import { socketPath } from "./data-directory.ts";
 import { COMMAND_WORDING } from "./print/wording.ts";
 
@@ -28,7 +31,7 @@ export interface RunningNode {
   /** Problems found at startup, one line each. A network that starts later adds its own then. */
   readonly warnings: readonly string[];
   /** Undefined if the node serves no web page. */
-  readonly web?: { link(): string } | undefined;
+  readonly web?: { readonly url: string; link(): string } | undefined;
   close(): Promise<void>;
 }
 
@@ -65,13 +68,15 @@ export interface OpenOptions extends NetworkSettings {
   readonly startsNetworkLater?: boolean;
   /** Gets the reason if that start fails. `close` then does not throw it. */
   readonly onNetworkFailure?: (text: string) => void;
+  /** Whether a signal has stopped the program, so that `close` must not wait for a long transfer. */
+  readonly isStopped?: () => boolean;
   readonly web?: WebSettings;
   /** Clusters whose state the node shows. */
   readonly clusters?: ClusterSettings;
 }
 
 export interface NodeAccess {
-  /** Throws `unavailable` if no node is running. */
+  /** Throws `unavailable` if no node is running, and `failed-precondition` if it has another version. */
   connect(dataDirectory: string): Promise<LatticeClient>;
   open(options: OpenOptions): Promise<RunningNode>;
   /** `descriptors` is an encoded `FileDescriptorSet`. */
@@ -82,9 +87,17 @@ export interface NodeAccess {
 const pageDirectory = join(import.meta.dirname, "web");
 
 export const systemNodeAccess: NodeAccess = {
-  connect: async (dataDirectory) =>
-    (await import("@lattice/rpc/connecting")).connect(socketPath(dataDirectory)),
-  open: async ({ web, clusters: settings, startsNetworkLater, onNetworkFailure, ...options }) => {
+  connect: async (dataDirectory) => {
+    const client = await connectUnchecked(dataDirectory);
+    try {
+      assertSameVersion(await client.node.getStatus({ versionOnly: true }));
+      return client;
+    } catch (error) {
+      await client.close();
+      throw error;
+    }
+  },
+  open: async ({ web, clusters: settings, startsNetworkLater, onNetworkFailure, isStopped, ...options }) => {
     const clusters = settings && (await (await import("@lattice/cluster/client")).openClusterView(settings));
     const { openRuntime, openTracing } = await import("@lattice/runtime");
     const tracing = await openTracing();
@@ -97,10 +110,13 @@ export const systemNodeAccess: NodeAccess = {
       wording: COMMAND_WORDING,
       ...options,
       ...(tracing === undefined ? {} : { tracing }),
-      ...(web === undefined ? {} : { web: { ...web, pageDirectory } }),
+      ...(web === undefined
+        ? {}
+        : { web: { ...web, pageDirectory, linkCommand: linkCommand(options.dataDirectory) } }),
       ...(clusters === undefined ? {} : { clusters }),
     };
     const node = await open(all, onNetworkFailure);
+    if (isStopped !== undefined) node.node.hurryIf(isStopped);
     const close = async (): Promise<void> => {
       await node.close();
       await clusters?.close();
@@ -117,3 +133,17 @@ export const systemNodeAccess: NodeAccess = {
   },
   reflect: async (descriptors) => (await import("@lattice/rpc/connecting")).messageTypesOf(descriptors),
 };
+
+export async function connectUnchecked(dataDirectory: string): Promise<LatticeClient> {
+  return await (await import("@lattice/rpc/connecting")).connect(socketPath(dataDirectory));
+}
+
+/** A node of another version could ignore a field, such as the one that asks for encryption, and still report success. */
+function assertSameVersion({ version, pid }: daemon.NodeStatus): void {
+  if (version === VERSION) return;
+  throw new LatticeError(
+    "failed-precondition",
+    `the running node is Lattice ${version}, and this command is ${VERSION}: stop process ${pid} with Ctrl-C, SIGTERM or its service, and start it with the same version as the command`,
+    { details: { running: "true" } },
+  );
+}

@@ -4,6 +4,7 @@ import { basename } from "node:path";
 import process from "node:process";
 import { isatty } from "node:tty";
 import { system } from "@lattice/system/basics";
+import { argumentProblem } from "./process/argument-problem.ts";
 import { settleServerMemory } from "./process/server-memory.ts";
 import { relay } from "./relay/client.ts";
 
@@ -32,7 +33,8 @@ export async function start(): Promise<void> {
     unread: unread.signal,
     onSignal: system.onSignal,
   };
-  const relayed = await relay({ ...caller, isInputTerminal: isatty(0) });
+  const problem = argumentProblem(process.argv.slice(2));
+  const relayed = problem === undefined ? await relay({ ...caller, isInputTerminal: isatty(0) }) : undefined;
   const runHere = async (): Promise<number> => {
     const [{ main, reportLost }, { systemNodeAccess }, { keepHeapSmall }] = await Promise.all([
       import("./main.ts"),
@@ -41,6 +43,7 @@ export async function start(): Promise<void> {
     ]);
     return (relayed === "lost" ? reportLost : main)({
       ...caller,
+      argumentProblem: problem,
       input: process.stdin,
       outliveReader: () => {
         outlivesReader = true;

@@ -9,8 +9,10 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export interface World {
   /** Without the paths of Node and the script. */
   readonly argv: readonly string[];
+  /** Why `argv` may differ from what the user has written. */
+  readonly argumentProblem?: string | undefined;
   readonly env: Environment;
-  readonly input: Readable & { readonly isTTY?: boolean };
+  readonly input: Readable & { readonly isTTY?: boolean; readonly fd?: number };
   readonly output: Writable & { readonly isTTY?: boolean };
   readonly errors: Writable & { readonly isTTY?: boolean; readonly columns?: number };
   /** Aborts when the reader of the output is gone. */

@@ -17,7 +17,7 @@ import { Entry, Everything, PutRequest, ResolveRequest } from "./shelf.ts";
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
 function parse(type: AnyMessage, words: readonly string[], isComplete = false): Record<string, unknown> {
-  return parseArguments(type, takeFlags(words, LINE_FLAGS), { isComplete }) as Record<string, unknown>;
+  return parseArguments(type, takeFlags(words, LINE_FLAGS), { isComplete });
 }
 
 describe("parseArguments", () => {
@@ -25,7 +25,25 @@ describe("parseArguments", () => {
     const expected = PutRequest.create({ key: utf8("k"), value: utf8("v"), if: ["a", "b"] });
     expect(parse(PutRequest, ["k", "v", "if=a", "if=b"])).toEqual(expected);
     expect(parse(PutRequest, ["--if", "a", "k", "--if=b", "v"])).toEqual(expected);
-    expect(parse(PutRequest, ["value=v", "k", "if=a", "if=b"])).toEqual(expected);
+    expect(parse(PutRequest, ["--value=v", "k", "if=a", "if=b"], true)).toEqual(expected);
+    expect(parse(PutRequest, ["if=a", "if=b", "--", "k", "v"], true)).toEqual(expected);
+  });
+
+  test.each([
+    ["api", "key=s3cret"],
+    ["k", "value=3"],
+    ["k", "if=x"],
+    ["if=x", "key=y"],
+  ])("takes %j and %j as text, because their positions are open", (key, value) => {
+    expect(parse(PutRequest, [key, value, "if=a"], true)).toEqual(
+      PutRequest.create({ key: utf8(key), value: utf8(value), if: ["a"] }),
+    );
+  });
+
+  test("lets a position for a number give way to a name, but not a list of texts", () => {
+    expect(parse(Everything, ["n", "d", "big=7"])).toMatchObject({ smallCount: 0, big: 7n });
+    const words = ["n", "d", "1", "2", "3", "0.5", "put", "{}", "x", "name=y"];
+    expect(parse(Everything, words)).toMatchObject({ name: "n", words: ["x", "name=y"] });
   });
 
   test("keeps a word with = whole if its left side is not a field", () => {
@@ -49,6 +67,7 @@ describe("parseArguments", () => {
     ["text:hex:00", [...utf8("hex:00")]],
     ["text:@x", [...utf8("@x")]],
     ["", []],
+    ["\ufffd", [0xef, 0xbf, 0xbd]],
     ["grün", [...utf8("grün")]],
   ])("reads bytes from %j", (word, bytes) => {
     expect([...(parse(PutRequest, [word])["key"] as Uint8Array)]).toEqual(bytes);
@@ -65,7 +84,7 @@ describe("parseArguments", () => {
 
   test("reads enums by name in any spelling, or by number", () => {
     for (const word of ["put", "PUT", "KIND_PUT", "kind-put", "1"]) {
-      expect(parse(Everything, [`kind=${word}`])["kind"]).toBe(1);
+      expect(parse(Everything, [`--kind=${word}`])["kind"]).toBe(1);
     }
   });
 
@@ -81,36 +100,40 @@ describe("parseArguments", () => {
   });
 
   test("reads messages, maps and oneofs", () => {
-    const words = ['entry={"key":"k","value":{"base64":"AP8="}}', "labels=a=hex:01", "labels=b=", "right=7"];
+    const words = [
+      '--entry={"key":"k","value":{"base64":"AP8="}}',
+      "labels=a=hex:01",
+      "labels=b=",
+      "right=7",
+    ];
     expect(parse(Everything, words)).toMatchObject({
       entry: { key: utf8("k"), value: new Uint8Array([0, 255]) },
       labels: { a: new Uint8Array([1]), b: new Uint8Array() },
       side: { oneofKind: "right", right: 7 },
     });
-    expect(parse(Everything, ['entries=[{"key":"a"},{"key":"b"}]'])["entries"]).toHaveLength(2);
+    expect(parse(Everything, ['--entries=[{"key":"a"},{"key":"b"}]'])["entries"]).toHaveLength(2);
   });
 
   test.each<[AnyMessage, string[], string]>([
     [PutRequest, ["a", "b", "c"], '"c" is an unexpected argument'],
     [PutRequest, ["--fi", "x"], 'unknown flag --fi; did you mean "--if"?'],
+    [PutRequest, ["a", "b", "x".repeat(3_000)], "x…x"],
     [PutRequest, ["--if"], "--if needs a value"],
-    [PutRequest, ["key=a", "key=b"], "key is given twice"],
+    [PutRequest, ["--key=a", "--key=b"], "key is given twice"],
     [PutRequest, ["hex:0"], "not an even number of hex digits"],
     [PutRequest, ["base64:!"], "is not base64"],
-    [PutRequest, ["a\ufffd"], "is not valid UTF-8; write bytes as hex:"],
-    [PutRequest, ["text:\ufffd"], "is not valid UTF-8; write bytes as hex:"],
-    [Everything, ["small-count=x"], '"x" is not a whole number'],
-    [Everything, ["small_count=2147483648"], "is not between -2147483648 and 2147483647"],
-    [Everything, ["big=-1"], "is not between 0 and 18446744073709551615"],
-    [Everything, ["ratio=abc"], '"abc" is not a number'],
-    [Everything, ["kind=pot"], "is not one of: unspecified, put, ready"],
+    [Everything, ["--small-count=x"], '"x" is not a whole number'],
+    [Everything, ["--small_count=2147483648"], "is not between -2147483648 and 2147483647"],
+    [Everything, ["--big=-1"], "is not between 0 and 18446744073709551615"],
+    [Everything, ["--ratio=abc"], '"abc" is not a number'],
+    [Everything, ["--kind=pot"], "is not one of: unspecified, put, ready"],
     [Everything, ["on=maybe"], "is not true or false"],
     [Everything, ["left=a", "right=1"], "only one side can be given"],
     [Everything, ["labels=a"], "is not of the form KEY=VALUE"],
-    [Everything, ["entry={"], "is not JSON"],
-    [Everything, ['entry={"kye":"x"}'], 'entry has no field "kye"; did you mean "key"?'],
-    [Everything, ['entry={"frob":"x"}'], 'entry has no field "frob", only: key, value, conflicted'],
-    [Everything, ["entry=[]"], "entry must be a JSON object"],
+    [Everything, ["--entry={"], "is not JSON"],
+    [Everything, ['--entry={"kye":"x"}'], 'entry has no field "kye"; did you mean "key"?'],
+    [Everything, ['--entry={"frob":"x"}'], 'entry has no field "frob", only: key, value, conflicted'],
+    [Everything, ["--entry=[]"], "entry must be a JSON object"],
     [Everything, ["--jsn"], 'unknown flag --jsn; did you mean "--json"?'],
     [Everything, ["author=xyz"], "hex digits"],
   ])("for %o rejects %j", (type, words, message) => {
@@ -122,16 +145,16 @@ describe("parseArguments", () => {
       { no: 1, name: "name", kind: "scalar", T: ScalarType.STRING },
       { no: 2, name: "amount", kind: "scalar", T: ScalarType.UINT32, opt: true },
     ]);
-    expect(() => parse(IncrementRequest, ["amount=3"], true)).toThrow("NAME is missing");
-    expect(parse(IncrementRequest, ["amount=3", "votes"], true)).toEqual({ name: "votes", amount: 3 });
+    expect(() => parse(IncrementRequest, ["--amount=3"], true)).toThrow("NAME is missing");
+    expect(parse(IncrementRequest, ["votes", "amount=3"], true)).toEqual({ name: "votes", amount: 3 });
     expect(parse(IncrementRequest, ["votes"], true)).toEqual({ name: "votes" });
   });
 
   test("requires every positional field, unless an optional field without a position replaces it", () => {
     expect(() => parse(PutRequest, ["k"], true)).toThrow("VALUE is missing");
-    expect(() => parse(PutRequest, ["k", "if=x"], true)).toThrow("VALUE is missing");
+    expect(() => parse(PutRequest, ["k", "--if=x"], true)).toThrow("VALUE is missing");
     expect(parse(PutRequest, ["k", ""], true)).toMatchObject({ value: new Uint8Array() });
-    expect(parse(ResolveRequest, ["k", "value=v"], true)).toMatchObject({ head: "", value: utf8("v") });
+    expect(parse(ResolveRequest, ["k", "--value=v"], true)).toMatchObject({ head: "", value: utf8("v") });
     expect(() => parse(ResolveRequest, ["k"], true)).toThrow("HEAD is missing");
   });
 });
@@ -175,21 +198,21 @@ function encode(message: Record<string, unknown>): string[] {
   const json = (value: unknown) => JSON.stringify(toJson(Entry, value as object));
   const side = message["side"] as { oneofKind?: string; [name: string]: unknown };
   return [
-    `name=${String(message["name"])}`,
+    `--name=${String(message["name"])}`,
     `--data=${hex(message["data"])}`,
     ...["--small-count", String(message["smallCount"])],
-    `big=${String(message["big"])}`,
-    `bigText=${String(message["bigText"])}`,
-    `ratio=${Object.is(message["ratio"], -0) ? "-0" : String(message["ratio"])}`,
-    `kind=${String(message["kind"])}`,
+    `--big=${String(message["big"])}`,
+    `--bigText=${String(message["bigText"])}`,
+    `--ratio=${Object.is(message["ratio"], -0) ? "-0" : String(message["ratio"])}`,
+    `--kind=${String(message["kind"])}`,
     message["on"] === true ? "--on" : "--no-on",
     ...(message["maybe"] === undefined ? [] : ["--maybe", String(message["maybe"])]),
-    ...(message["entry"] === undefined ? [] : [`entry=${json(message["entry"])}`]),
+    ...(message["entry"] === undefined ? [] : [`--entry=${json(message["entry"])}`]),
     ...Object.entries(message["labels"] as object).map(([key, value]) => `labels=${key}=${hex(value)}`),
     ...(side.oneofKind === undefined ? [] : [`${side.oneofKind}=${String(side[side.oneofKind])}`]),
-    `author=${hex(message["author"])}`,
-    ...(message["words"] as string[]).map((word) => `words=${word}`),
-    ...(message["entries"] as object[]).map((item) => `entries=${json(item)}`),
+    `--author=${hex(message["author"])}`,
+    ...(message["words"] as string[]).map((word) => `--words=${word}`),
+    ...(message["entries"] as object[]).map((item) => `--entries=${json(item)}`),
   ];
 }
 
@@ -225,10 +248,11 @@ describe("round trips", () => {
   });
 
   test("property: words after -- are parsed as the fields in order", () => {
-    const word = words.filter((text) => !/^(hex:|base64:|text:|@)/.test(text));
+    const start = fc.constantFrom("", "-", "--", "@", "hex:", "base64:", "text:", "if=", "key=");
+    const word = fc.tuple(start, words).map((parts) => parts.join(""));
     fc.assert(
       fc.property(word, word, (key, value) => {
-        const message = parse(PutRequest, ["--", key, value]);
+        const message = parse(PutRequest, ["--", key, value], true);
         expect(message).toEqual(PutRequest.create({ key: utf8(key), value: utf8(value) }));
       }),
     );

@@ -32,8 +32,8 @@ test("node doctor checks what it can without a running node, and says how to sta
   chmodSync(place, 0o755);
   const [code, found] = await findings(node, { LATTICE_DATA: place });
   expect(code).toBe(0);
-  expect(found.map(({ check }) => check)).toEqual(["Node", "socket path", "data directory", "disk", "node"]);
-  expect(found[2]).toMatchObject({ verdict: "warning", remedy: `chmod 700 '${place}'` });
+  expect(found.map(({ check }) => check)).toEqual(["Node", "data directory", "disk", "node"]);
+  expect(found[1]).toMatchObject({ verdict: "warning", remedy: `chmod 700 '${place}'` });
   const remedy = `start one with: lattice --daemon --data '${place}'`;
   expect(found.at(-1)).toMatchObject({ verdict: "warning", remedy });
 });
@@ -46,9 +46,7 @@ test("node doctor reports the node's warnings and every store with a problem", a
   expect(code).toBe(1);
   expect(of(found, "node")).toContain("warning: the disk is nearly full");
   expect(of(found, "store ill")).toBe("problem: its log is damaged");
-  expect(of(found, "store well")).toBe(
-    "warning: this node is the only owner, and nobody can replace it if its identity is lost\nwarning: alice \\u001b[31m is not connected",
-  );
+  expect(of(found, "store well")).toMatch(/^ok: /);
 });
 
 test("node doctor warns of a store that has removed the node", async () => {
@@ -99,13 +97,6 @@ test("node doctor does not suggest stopping another user's node", async () => {
   const [code, found] = await findings(node);
   expect(code).toBe(1);
   expect(found.at(-1)).toMatchObject({ text: refused.message, remedy: "run this as the user of the node" });
-});
-
-test("node doctor reports a path that is too long for a socket", async () => {
-  const [, found] = await findings(new FakeNode(), {
-    LATTICE_DATA: join(temporaryDirectory(), "d".repeat(120)),
-  });
-  expect(of(found, "socket path")).toMatch(/^problem: .* is too long for a socket$/);
 });
 
 test("node doctor prints a table for people, with a remedy below each problem", async () => {

@@ -1,6 +1,7 @@
 /** An in-memory node with stores of the type in shelf.ts, for tests of the command line. */
 import { describeService, inProcessClient, messageTypesOf, type LatticeClient } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
 import { daemon } from "@lattice/proto";
 import { fakeHandlers } from "../../../test/harness/nodes/fake-handlers.ts";
 import type { NodeAccess, OpenOptions } from "../src/node-access.ts";
@@ -28,11 +29,8 @@ export class FakeNode {
   /** Warnings in every reply of a store. */
   storeWarnings: string[] = [];
   isRunning = true;
-  version = "0.6.0";
   closeCount = 0;
   upgradeCount = 0;
-  /** It cannot restore the past. */
-  isOld = false;
   eraseFailure: Error | undefined;
   eraseWarnings: string[] = [];
   name = "";
@@ -73,7 +71,10 @@ export class FakeNode {
           publicKey: NODE_KEY,
           dataDirectory,
           warnings: this.warnings,
-          web: web && { link: () => `http://localhost:${web.port}/?token=code` },
+          web: web && {
+            url: `http://localhost:${web.port}`,
+            link: () => `http://localhost:${web.port}/?token=code`,
+          },
           close,
         });
       },
@@ -116,25 +117,30 @@ export class FakeNode {
         publicKey: NODE_KEY,
         name: this.name,
         dataDirectory: "/data",
-        version: this.version,
+        version: VERSION,
         storeCount: this.stores.length,
         addresses: ["/ip4/127.0.0.1/udp/4001/quic-v1"],
         pid: 4242,
         startedMs: TIME_MS,
         warnings: ["the disk is nearly full"],
       }),
-      // Like an older node, so the doctor runs the checks itself.
-      attention: () => Promise.reject(new LatticeError("unimplemented", "no such method")),
+      attention: async () => ({
+        concerns: [
+          { kind: "node", verdict: "warning", text: "the disk is nearly full" },
+          ...this.stores
+            .filter(({ info }) => info.problem !== "")
+            .map(({ info }) => ({
+              kind: "closed",
+              verdict: "problem",
+              storeId: info.id,
+              text: info.problem,
+            })),
+        ],
+      }),
       setName: async ({ name }: daemon.SetNodeNameRequest) => {
         this.name = name;
         return {};
       },
-      newPhrase: async () => ({ phrase: PHRASE }),
-      createPerson: async ({ name, phrase }: daemon.CreatePersonRequest) => {
-        this.phrases.push(phrase);
-        return { name, hasPhrase: true };
-      },
-      replacePhrase: async () => ({}),
       ...this.#accountMethods(),
       renamePerson: async ({ name }: daemon.RenamePersonRequest) => ({ name }),
       clusterStatus: async () => ({}),
@@ -151,7 +157,8 @@ export class FakeNode {
     };
   }
 
-  hasAccount = true;
+  unsavedPhrase = "";
+  service = Shelf;
 
   #accountMethods() {
     const account = { state: "active", phraseSaved: true };
@@ -161,10 +168,13 @@ export class FakeNode {
       copyTeam: async ({ name }: daemon.CopyTeamRequest) => this.create({ name }),
       leaveTeam: async () => ({}),
       destroyTeam: async () => ({}),
-      getAccount: async () => (this.hasAccount ? account : { state: "none" }),
+      getAccount: async () => account,
       renewAccount: async () => account,
-      showPhrase: async () => ({}),
-      confirmPhrase: async () => account,
+      showPhrase: async () => ({ phrase: this.unsavedPhrase }),
+      confirmPhrase: async ({ phrase }: { phrase: string }) => {
+        this.phrases.push(phrase);
+        return account;
+      },
       saveAccount: async () => account,
       linkDevice: async () => ({ token: "latticeaccount2" }),
       awaitLink: async () => ({ done: true, account }),
@@ -209,7 +219,7 @@ export class FakeNode {
       erase: async () =>
         this.eraseFailure ? Promise.reject(this.eraseFailure) : { warnings: this.eraseWarnings },
       keepArchives: async () => ({}),
-      restore: async () => (this.isOld ? unimplemented() : {}),
+      restore: async () => ({}),
       revert: async () => ({}),
       listFiles: async () => ({}),
       checkFiles: async () => ({}),
@@ -244,13 +254,26 @@ export class FakeNode {
       destroy: async ({ store }: daemon.StoreRequest) => ({ store: this.#find(store).info }),
       delete: async () => ({}),
       syncChildren: async () => ({}),
+      pipeline: async ({ store, calls }: daemon.PipelineRequest, context: { signal: AbortSignal }) => {
+        const messages: Uint8Array[] = [];
+        try {
+          for (const call of calls) {
+            const request = daemon.CallRequest.create({ store, ...call });
+            messages.push((await this.#dynamicMethods().call(request, context)).message);
+          }
+          return { messages, warnings: this.storeWarnings };
+        } catch (error) {
+          const { code, message } = LatticeError.from(error);
+          return { messages, errorCode: code, errorMessage: message };
+        }
+      },
       addKeeper: async () => ({}),
       setPush: async () => ({}),
       listCircles: async () => ({}),
       setCirclePerson: async () => ({}),
       unlockCircles: async () => ({}),
       removeKeeper: async () => ({ told: true }),
-      listKeepers: async () => (this.isOld ? unimplemented() : {}),
+      listKeepers: async () => ({}),
       why: async () => ({}),
       listInvites: async () => ({
         invites: [
@@ -303,14 +326,7 @@ export class FakeNode {
         const waiting = daemon.MemberReadiness_Readiness.WAITING;
         const members = [{ peer: author, name: "alice", readiness: waiting }];
         if (!dryRun) this.upgradeCount++;
-        return {
-          schemaFrom: 1,
-          schemaTo: 2,
-          levelFrom: 0,
-          levelTo: 3,
-          gains: ["people with several devices"],
-          members,
-        };
+        return { schemaFrom: 1, schemaTo: 2, members };
       },
       rebuild: async () => ({ intentionCount: 4n, stateDigest: id(1) }),
       history: async ({ limit }: daemon.PageRequest) => page(intentions, limit),
@@ -336,6 +352,7 @@ export class FakeNode {
           { peer: NODE_KEY, name: "me", role: "owner", self: true, live: true },
           { peer: author, name: "alice \u001b[31m", role: "writer", seenMs: TIME_MS },
         ],
+        people: [{ devices: [NODE_KEY] }, { devices: [author] }],
       }),
     };
   }
@@ -345,12 +362,12 @@ export class FakeNode {
       describe: async ({ store }: daemon.StoreRequest) => {
         this.#find(store);
         const { COMMAND, QUERY, STREAM } = daemon.Method_Kind;
-        const methods = Shelf.methods.map((method) => ({
+        const methods = this.service.methods.map((method) => ({
           name: method.name,
           kind: method.serverStreaming ? STREAM : COMMANDS.has(method.name) ? COMMAND : QUERY,
           summary: String(method.options["lattice.options.v1.summary"]),
         }));
-        return { descriptors: describeService(Shelf), service: Shelf.typeName, methods };
+        return { descriptors: describeService(this.service), service: this.service.typeName, methods };
       },
       call: async ({ store, method, message }: daemon.CallRequest, { signal }: { signal: AbortSignal }) => {
         this.called.get(method)?.resolve();
@@ -369,11 +386,6 @@ export class FakeNode {
       yield { message: next.value };
     }
   }
-}
-
-/** Answers like a node of release 0.1. */
-function unimplemented(): never {
-  throw new LatticeError("unimplemented", "the server does not implement the method");
 }
 
 function page(intentions: readonly daemon.IntentionInfo[], limit: number) {

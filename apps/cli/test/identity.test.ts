@@ -10,7 +10,7 @@ const IMPORT = ["node", "identity", "import"];
 const NOTE = "note: keep this secret: anyone who reads it can act as this node\n";
 const WARNING =
   "note: never start the old node again: two nodes with the same identity damage each other's log\n" +
-  'note: to get a store back, ask any member to run "peer link", then run "join LINK" here\n';
+  'note: to get a store back, ask any member to run "peer link", then run "team join LINK" here\n';
 
 function world(): { data: string; key: string; file: string; other: string } {
   const data = temporaryDirectory();
@@ -154,7 +154,7 @@ describe("node identity import", () => {
     const path = join(other, "identity.key");
     expect(readFileSync(path)).toEqual(readFileSync(join(data, "identity.key")));
     expect([statSync(path).mode & 0o777, statSync(other).mode & 0o777]).toEqual([0o600, 0o700]);
-    expect(readdirSync(other)).toEqual(["identity.key"]);
+    expect(readdirSync(other)).toEqual([".gitignore", "identity.key"]);
   });
 
   test("reads standard input, and can answer in JSON", async () => {

@@ -48,8 +48,8 @@ test("a revocation since a time offers to keep those that the member has admitte
   ]);
   await ann.answer("store create team");
   await ann.answer("store sync-children none");
-  await ben.answer(`join ${await ann.answer("peer invite --role admin")}`);
-  await cara.answer(`join ${await ben.answer("peer invite")}`);
+  await ben.joinWithoutAccount(await ann.answer("peer invite --role admin"));
+  await cara.answer(`team join ${await ben.answer("peer invite")}`);
   await ben.answer("store create photos");
   for (const node of [cara, ben, ann]) await node.answer("store sync");
   await ann.answer("peer invite");
@@ -59,7 +59,7 @@ test("a revocation since a time offers to keep those that the member has admitte
   expect(plan).toMatch(/no cut +photos: writes of ben count until/);
   expect(plan).toMatch(/admitted +cara loses the role writer; --keep-admitted keeps it\ninvites +1 open/);
   const done = await ann.answer("peer revoke ben --since 1h --keep-admitted --yes --json");
-  expect(JSON.parse(done)).toMatchObject({ name: "ben", role_to: "", raises_fence: true });
+  expect(JSON.parse(done)).toMatchObject({ name: "ben", role_to: "" });
 
   const complete = (words: string): Promise<string> => ann.answer(`__complete fish ${words}`);
   expect(await complete("peer revoke ")).toBe("ann\towner\ncara\twriter");
@@ -68,22 +68,20 @@ test("a revocation since a time offers to keep those that the member has admitte
   expect(await complete("store sync-children n")).toMatch(/^none/);
 });
 
-test("a dry run names the writes that this node lacks, and members of unknown version", () => {
+test("a dry run names the writes that this node lacks", () => {
   const plan = daemon.RoleReply.create({
     name: "ben",
     roleFrom: "writer",
     cuts: [{ name: "team", keptCount: 4n, elsewhereCount: 2n, onlyMemberCount: 1n }],
-    outdated: [{ name: "eve" }],
   });
   expect(
     roleChangeLines(plan, { sinceMs: 0, keepAdmitted: false, isDone: false, paint: plainPaint }),
   ).toEqual([
     "ben: writer -> not a member",
-    "writes    team: 4 kept",
-    '          team: 2 cut that only other members hold; run "store sync" on that store first to keep them',
-    "          team: 1 cut that only ben holds",
-    "          any others are cut",
-    "software  eve has an unknown version; older software shows old values until it is updated",
+    "writes  team: 4 kept",
+    '        team: 2 cut that only other members hold; run "store sync" on that store first to keep them',
+    "        team: 1 cut that only ben holds",
+    "        any others are cut",
   ]);
 });
 
@@ -103,7 +101,7 @@ test("advice names the store that it is about, if that is not the selected one",
   for (const line of ["team", "photos --store team", "deep --store photos"])
     await node.answer(`store create ${line}`);
   await node.client.store.putChunk({ store: "deep", data: new Uint8Array(2048) });
-  const { err } = await node.run("--store team store files --free --drop");
+  const { err } = await node.run("--store team store files --fetch on-demand --free --drop");
   expect(err.match(/^.*child store.*$/gm)).toEqual([
     expect.stringMatching(/a child store has 2.* KiB of files: repeat this with --store deep$/),
   ]);

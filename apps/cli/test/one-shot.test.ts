@@ -1,9 +1,11 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { finished } from "node:stream/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { LatticeError } from "@lattice/model";
 import { describe, expect, test } from "vitest";
 import { FakeNode } from "./fake-node.ts";
-import { run, start } from "./harness.ts";
+import { run, start, temporaryDirectory } from "./harness.ts";
 
 function nodeWithStore(): FakeNode {
   const node = new FakeNode();
@@ -16,21 +18,6 @@ describe("a single command", () => {
     const node = nodeWithStore();
     expect(await run(["put", "hello", "world"], { node })).toEqual({ code: 0, out: "", err: "" });
     expect(await run(["get", "hello"], { node })).toEqual({ code: 0, out: "world\n", err: "" });
-  });
-
-  test("refuses a time if the node is too old for it, instead of showing today's data", async () => {
-    const node = nodeWithStore();
-    node.isOld = true;
-    await run(["put", "hello", "world"], { node });
-    for (const words of [
-      ["get", "hello", "--at", "2h"],
-      ["store", "restore", "2h", "--yes"],
-    ])
-      expect(await run(words, { node })).toEqual({
-        code: 1,
-        out: "",
-        err: expect.stringContaining("the running node is too old"),
-      });
   });
 
   test("prints the id of a store that it creates", async () => {
@@ -93,7 +80,7 @@ describe("a single command", () => {
     expect(await run(["get", "k"], { node })).toEqual({ code: 0, out: "v\n", err });
     const inJson = await run(["get", "k", "--json"], { node });
     expect(JSON.parse(inJson.err)).toEqual({ warning: "this computer's clock is 1 hour ahead" });
-    expect((await run(["join", "good"], { node })).err).toContain(err);
+    expect((await run(["team", "join", "good"], { node })).err).toContain(err);
   });
 
   test("upgrades a store only with --yes if members would have to wait", async () => {
@@ -104,9 +91,7 @@ describe("a single command", () => {
     const dry = await run(["store", "upgrade", "--dry-run"], { node });
     expect(dry).toMatchObject({
       code: 0,
-      out:
-        "schema  1 -> 2\nlevel   0 -> 3\nbrings  people with several devices\n" +
-        "alice   must update first; shows old values until its software is updated\n",
+      out: "schema  1 -> 2\nalice   must update first; shows old values until its software is updated\n",
     });
     expect(node.upgradeCount).toBe(0);
     expect((await run(["store", "upgrade", "--yes"], { node })).out).toBe(dry.out);
@@ -118,7 +103,7 @@ describe("a single command", () => {
     const input = "no line end, \u0000 and \u001b[31m";
     expect((await run(["put", "k", "-"], { node, input })).code).toBe(0);
     expect(await run(["get", "k", "--raw"], { node })).toEqual({ code: 0, out: input, err: "" });
-    expect((await run(["put", "value=-", "key=named"], { node, input: "x" })).code).toBe(0);
+    expect((await run(["put", "--value=-", "--", "named"], { node, input: "x" })).code).toBe(0);
     expect((await run(["get", "named"], { node })).out).toBe("x\n");
     expect((await run(["put", "literal", "text:-"], { node, input: "not read" })).code).toBe(0);
     expect((await run(["get", "literal"], { node })).out).toBe("-\n");
@@ -167,7 +152,9 @@ describe("a single command", () => {
     const node = nodeWithStore();
     node.isRunning = false;
     const argv = ["--embedded", "--listen", "127.0.0.1:4001", "count"];
-    expect(await run(argv, { node })).toEqual({ code: 0, out: "0\n", err: "" });
+    const env = { LATTICE_DATA: temporaryDirectory() };
+    writeFileSync(join(env.LATTICE_DATA, "identity.key"), "");
+    expect(await run(argv, { node, env })).toEqual({ code: 0, out: "0\n", err: "" });
     expect(node.opened).toMatchObject([{ listen: [{ host: "127.0.0.1", port: 4001 }] }]);
     expect(node.closeCount).toBe(1);
   });
@@ -262,7 +249,7 @@ describe("a single command", () => {
     node.synced = [];
     expect(await run(["store", "sync", "--json"], { node })).toEqual({
       code: 1,
-      out: '{"peers":[],"warnings":[]}\n',
+      out: '{"peers":[],"warnings":[],"missing":[]}\n',
       err: expect.stringContaining("this store has no other members yet") as string,
     });
   });
@@ -325,7 +312,7 @@ describe("a script", () => {
 
   test.each(["utf8", "utf16le"] as const)("is read as Windows saves it in %s", async (encoding) => {
     const node = nodeWithStore();
-    const input = Buffer.from("\ufeff# Grüße\r\nput a 'grün\r\nund gut'\r\nget\u00a0a", encoding);
+    const input = Buffer.from("\ufeff# Grüße\r\nput a 'grün\r\nund gut'\r\nget a", encoding);
     expect(await run(["-"], { node, input })).toEqual({ code: 0, out: "grün\nund gut\n", err: "" });
   });
 
@@ -413,20 +400,36 @@ describe("the daemon", () => {
         listen: [{ host: "::", port: 7 }],
         typeModules: [],
         log: expect.any(Function),
+        isStopped: expect.any(Function),
       },
     ]);
   });
 
-  test("prints the link to its page after that, as does an embedded node with a page", async () => {
-    const started = start(["--daemon", "--web", "81"], {});
+  test("prints the link to its page after that, at a terminal", async () => {
+    const started = start(["--daemon", "--web", "81"], { terminal: "full" });
     await started.output.until((text) => text.includes("web"));
     expect(started.output.text).toMatch(
       /ready, data [^\n]+\nlattice: web http:\/\/localhost:81\/\?token=code\n$/,
     );
     started.signal("SIGTERM");
     expect(await started.exit).toBe(0);
+  });
+
+  test.each([
+    [[], "web http://localhost:81 (for a link that signs you in, run: lattice node link"],
+    [["--json"], '"web":"http://localhost:81"'],
+  ])("puts only the address of its page into a log, with the flags %j", async (flags, line) => {
+    const started = start(["--daemon", "--web", "81", ...flags], {});
+    await started.output.until((text) => text.includes("localhost"));
+    started.signal("SIGTERM");
+    expect(await started.exit).toBe(0);
+    expect(started.output.text).toContain(line);
+    expect(started.output.text).not.toContain("token");
+  });
+
+  test("shares that rule with an embedded node that has a page", async () => {
     const embedded = await run(["--embedded", "--web", "82", "node", "types"]);
-    expect(embedded.err).toBe("lattice: web http://localhost:82/?token=code\n");
+    expect(embedded.err).toMatch(/^lattice: web http:\/\/localhost:82 \(for a link [^\n]+\)\n$/);
     expect((await run(["--embedded", "node", "types"])).err).toBe("");
   });
 

@@ -67,6 +67,16 @@ export class RealNode implements AsyncDisposable {
     return out.trimEnd();
   }
 
+  /** Makes the other node a device of this one's account, with all its teams. */
+  async link(device: RealNode): Promise<void> {
+    await device.answer(`account join ${await this.answer("account link --no-wait")} --yes`);
+  }
+
+  /** Joins as a program can, so that the node gets no account and no phrase. */
+  async joinWithoutAccount(token: string): Promise<void> {
+    for await (const _ of this.client.node.join({ token }));
+  }
+
   /** The error of a command that must fail. */
   async refusal(line: string, options?: Options): Promise<string> {
     const { code, out, err } = await this.run(line, options);

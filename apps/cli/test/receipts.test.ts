@@ -23,7 +23,7 @@ test("a write waits for other members, and the status says who lacks it", async 
     RealNode.serving("büro"),
   ]);
   await laptop.run("store create notes");
-  await office.run(`join ${(await laptop.run("peer invite")).out.trim()}`);
+  await office.run(`team join ${(await laptop.run("peer invite")).out.trim()}`);
 
   for (const line of [
     "put a 1 --wait 2",

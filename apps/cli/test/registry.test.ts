@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { isOfNode, lineFlagsOf, usageOf } from "../src/commands/command.ts";
 import { COMMANDS, findCommand } from "../src/commands/registry.ts";
 import { LINE_FLAGS, PROCESS_FLAGS } from "../src/line/invocation.ts";
-import { fullHelp } from "../src/line/help.ts";
+import { fullHelp, prefixHelp } from "../src/line/help.ts";
 import { parseDurationMs } from "../src/line/duration.ts";
 
 describe("the table of commands", () => {
@@ -12,8 +12,12 @@ describe("the table of commands", () => {
     for (const command of COMMANDS) expect(findCommand(command.path)).toBe(command);
   });
 
-  test("is complete in the help", () => {
-    const help = fullHelp().join("\n");
+  test("is complete in the help and the pages that it names", () => {
+    const main = fullHelp().join("\n");
+    const pages = Array.from(main.matchAll(/^ {2}help ([a-z]+) /gm), ([, word]) => word!);
+    expect(pages).toEqual(["keeper", "cluster", "debug"]);
+    expect(main).not.toMatch(/^ {2}(keeper start|cluster|debug) /m);
+    const help = [main, ...pages.flatMap((word) => prefixHelp([word]))].join("\n");
     for (const command of COMMANDS) {
       expect(help).toContain(usageOf({ ...command, flags: [] }));
       expect(help).toContain(command.summary);

@@ -174,6 +174,9 @@ export class ShelfState {
       case "Resolve":
         return PutReply.toBinary({ hash: new Uint8Array(32).fill(8) });
       case "TryEverything":
+      case "Join":
+      case "Person":
+      case "Device":
         return bytes;
       default:
         return new Promise((_resolve, reject) => {

@@ -157,7 +157,7 @@ describe("a table", () => {
   test("shows a conflict with the names of its authors, until an update ends it", async () => {
     await using ben = await RealNode.open("ben");
     await answer("insert plans --new id=p day=Monday");
-    await answer(`join ${await answer("peer invite")}`, ben);
+    await answer(`team join ${await answer("peer invite")}`, ben);
     await answer("store sync", ben);
     await answer(`write '{"table":"plans","id":"p","fields":{"day":"Friday"},"seen":{}}' --wait all`, ben);
     const { out, err } = await lattice("conflicts");

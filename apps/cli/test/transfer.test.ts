@@ -4,7 +4,8 @@ import { join } from "node:path";
 import type { LatticeClient } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
 import { parse } from "csv-parse/sync";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, vi } from "vitest";
+import { ScriptPipeline } from "../src/modes/script-pipeline.ts";
 import { temporaryDirectory, type Result } from "./harness.ts";
 import { RealNode } from "./real-node.ts";
 
@@ -78,6 +79,11 @@ describe("signed exports", () => {
     expect((await node.run(["store", "import", full])).out).toContain(", 0 new");
     expect((await node.run(["--store", "garden", "get", "rose"])).out).toBe("white\n");
     expect((await node.run(["--store", "shed", "get", "spade"])).out).toBe("1\n");
+  });
+
+  it("say that they are readable if the store is not encrypted", async () => {
+    const { err } = await node.run(["store", "export", join(temporaryDirectory(), "plain")]);
+    expect(err).toContain("note: the store is not encrypted, so anybody who has this export can read it");
   });
 
   it("never replace a file by accident, and leave nothing behind after an error", async () => {
@@ -387,9 +393,8 @@ describe("a script", () => {
       return node.client.store.pipeline(request);
     });
     expect(requestCount).toBeGreaterThan(1);
-    expect(pipelined).toEqual(
-      await outcomeWith(() => Promise.reject(new LatticeError("unimplemented", "old"))),
-    );
+    using _alone = vi.spyOn(ScriptPipeline.prototype, "run").mockResolvedValue({ doneCount: 0 });
+    expect(pipelined).toEqual(await outcomeWith(() => Promise.reject(new Error("no line is in a pipeline"))));
   });
 
   it("names the first line that did not run after Ctrl-C", async () => {

@@ -89,7 +89,7 @@ it("finds the folder of its own tarball", () => {
     );
     return ownTarballFolder(join(folder, "node_modules/@lattice/create"));
   };
-  expect([found("file:dist/create.tgz"), found("^0.6.0")]).toEqual([join(folder, "dist"), undefined]);
+  expect([found("file:dist/create.tgz"), found("^0.7.0")]).toEqual([join(folder, "dist"), undefined]);
 });
 
 it.each([

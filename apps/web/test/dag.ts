@@ -28,6 +28,7 @@ export function logOf(steps: readonly Step[]): daemon.IntentionInfo[] {
     return daemon.IntentionInfo.create({
       id: idOf(place),
       author: authorOf(author),
+      person: authorOf(author),
       seq,
       timestamp: BigInt(1000 + place) << 16n,
       storePrev: before === undefined ? new Uint8Array(40) : idOf(before.place),

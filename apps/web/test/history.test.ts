@@ -31,12 +31,12 @@ describe("the layout of a history", () => {
     );
   });
 
-  it("has one lane for each author, and one place for each intention", () => {
+  it("has one lane for each person, and one place for each intention", () => {
     fc.assert(
       fc.property(anySteps, (steps) => {
         const log = logOf(steps);
         const { lanes, lane, column, stack, byColumn, columnStart } = layoutHistory(log);
-        log.forEach(({ author }, at) => expect(lanes[lane[at]!]!.author).toBe(toHex(author)));
+        log.forEach(({ person }, at) => expect(lanes[lane[at]!]!.key).toEqual(person));
         expect(new Set(log.map((_, at) => `${column[at]} ${lane[at]} ${stack[at]}`)).size).toBe(log.length);
         expect([...byColumn].sort((a, b) => a - b)).toEqual(log.map((_, at) => at));
         for (let at = 0; at + 1 < columnStart.length; at++) {
@@ -55,6 +55,15 @@ describe("the layout of a history", () => {
     ]);
     expect([...layoutHistory(log).hasUnloadedParent]).toEqual([0, 0, 0]);
     expect([...layoutHistory(log.slice(1)).hasUnloadedParent]).toEqual([1, 1]);
+  });
+
+  it("puts the writes of a team's two logs side by side, in the order of their timestamps", () => {
+    const log = logOf([0, 1, 1, 0].map((author) => ({ author, cites: [] })));
+    const ofOnePerson = log.map((each) => ({ ...each, storeId: each.author, person: log[0]!.person }));
+    // A device that joins gets one log after the other.
+    const { lanes, column, intentions } = layoutHistory([0, 3, 1, 2].map((at) => ofOnePerson[at]!));
+    expect(intentions).toEqual(ofOnePerson);
+    expect([lanes.length, [...column]]).toEqual([1, [0, 1, 2, 3]]);
   });
 
   it("stacks the branches of an author who has forked", () => {

@@ -57,13 +57,8 @@ describe("routes", () => {
     );
   });
 
-  it.each([
-    ["/stores/ab12", "data"],
-    ["/stores/ab12/keys/6b", "data"],
-    ["/stores/ab12/log", "data"],
-    ["/stores/ab12/convergence", "members"],
-  ])("opens %s on the view %s", (path, view) => {
-    expect(parseRoute(path)).toMatchObject({ page: "store", view });
+  it("opens a store on its data", () => {
+    expect(parseRoute("/stores/ab12")).toMatchObject({ page: "store", view: "data" });
   });
 
   it("leaves empty parameters out", () => {

@@ -54,7 +54,7 @@ describe("the first sentence about the members", () => {
     ["1 file is damaged or missing on this device", { receipts: { lostFileCount: 1 } }],
     ["Some files or child stores may exist only on this device", { receipts: { uncounted: true } }],
     ["This device holds back 1 write", { status: { floatingCount: 1 } }],
-    ["Members may not see each other's new writes", { status: { warnings: ["a clock is wrong"] } }],
+    ["This device has a warning about this store", { status: { warnings: ["a clock is wrong"] } }],
   ])("is not good if it says: %s", (text, facts) => {
     expect(judge(facts).text).toBe(text);
     expect(judge(facts).tone).not.toBe("good");

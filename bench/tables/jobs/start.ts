@@ -1,16 +1,14 @@
-/** A program starts and shows a live list of a large table, beside the same program with release 0.5. */
+/** A program starts and shows a live list of a large table, beside the same program with the previous release. */
+import { PREVIOUS_RELEASE } from "../../../test/harness/releases/previous-release.ts";
 import { inTurns } from "../meters.ts";
 import { counted, printTime } from "../print.ts";
 import { installProgram } from "../program.ts";
 import { assertList } from "../queries.ts";
 import type { Stage } from "../stage.ts";
 
-/** The goals refer to this release, which has no preview in programs and keeps no columns. */
-const RELEASE = "0.5";
-
 export async function start(stage: Stage): Promise<void> {
   const programs = [
-    await installProgram(stage.newFolder(), RELEASE),
+    await installProgram(stage.newFolder(), { isPrevious: true }),
     await installProgram(stage.newFolder()),
   ] as const;
   const { count, invite } = await stage.snapshot(stage.scaled(100_000));
@@ -21,11 +19,10 @@ export async function start(stage: Stage): Promise<void> {
     for (const { ids } of [first, current]) assertList(ids, count);
     return { firstMs: first.ms, currentMs: current.ms, closedMs };
   });
-  const name = `release ${RELEASE}`;
+  const name = `release ${PREVIOUS_RELEASE.version}`;
   printTime(`a program shows its first list of ${counted(count)} rows`, own.firstMs, {
     peer: [name, old.firstMs],
-    goal: "0.1 ×",
   });
-  printTime("  that list is current", own.currentMs, { peer: [name, old.currentMs], goal: "0.33 ×" });
+  printTime("  that list is current", own.currentMs, { peer: [name, old.currentMs] });
   printTime("  until idle and closed", own.closedMs, { peer: [name, old.closedMs] });
 }

@@ -5,7 +5,8 @@
  * Each handler is a function of a node and a plain request. Its file imports the daemon's messages only as types, because
  * their classes would make every page much larger.
  */
-export { call, eventsOf, methodOf } from "./calls/call-handlers.ts";
+export { call, eventsOf, methodOf, untilDataSynced, untilFirstSync } from "./calls/call-handlers.ts";
+export { gapOf, hasDataMoved } from "./calls/moving-data.ts";
 export { callAt, restoreStore } from "./calls/past-handlers.ts";
 export { filesOf, freeFiles, putChunk, putFile, readFile } from "./files/content-handlers.ts";
 export { loadNotices } from "./notices/load-notices.ts";
@@ -13,3 +14,4 @@ export { betweenSwitches } from "./operations/between-switches.ts";
 export { OPERATIONS, runOperation } from "./operations/run-operation.ts";
 export { toStore } from "./stores/store-message.ts";
 export { findTeam } from "./teams/find-team.ts";
+export { openData, resolveTeam, teamOf, untilData } from "./teams/resolve-team.ts";

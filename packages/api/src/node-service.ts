@@ -7,8 +7,10 @@ import { implementService } from "@lattice/rpc/serving";
 import { Attention } from "./attention/attention.ts";
 import { connectPeer } from "./members/peers.ts";
 import { joinTeam, toProgress } from "./members/join-progress.ts";
+import { recoverStores } from "./members/recover-stores.ts";
 import { ownPerson } from "./operations/person.ts";
 import { OF_NODE, operationHandlers } from "./operations/run-operation.ts";
+import { listedEntries } from "./stores/list-stores.ts";
 
 /** Facts about the process that the node does not know. */
 export interface ProcessFacts {
@@ -38,14 +40,16 @@ export interface DeviceAccess {
 export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<NodeServiceClient> {
   const attention = new Attention(node);
   return implementService(NodeServiceClient, {
-    getStatus: async () => {
+    getStatus: async ({ versionOnly }) => {
+      if (versionOnly === true) return { version: facts.version, pid: facts.pid };
       await node.noticeClock();
+      const isPhraseUnseen = !node.isStarting && (await node.account()).implicitPhrase !== undefined;
       return {
         publicKey: node.self,
         name: node.name,
         dataDirectory: facts.dataDirectory,
         version: facts.version,
-        storeCount: node.entries().length,
+        storeCount: listedEntries(node).length,
         addresses: [...node.addresses()],
         peerCount: node.livePeers().length,
         pid: facts.pid,
@@ -54,7 +58,9 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
         warnings: [...(facts.warnings ?? []), ...node.warnings()],
         clockAheadMs: BigInt(Math.round(node.clockAheadMs())),
         network: facts.network?.() ?? [],
-        ...((node.people.hasPhrase || node.people.name !== "") && { person: ownPerson(node) }),
+        ...((node.people.hasPhrase || node.people.name !== "") && {
+          person: { ...ownPerson(node), ...(isPhraseUnseen && { phraseUnseen: true }) },
+        }),
       };
     },
     attention: (_, { signal }) =>
@@ -66,6 +72,8 @@ export function nodeService(node: Node, facts: ProcessFacts): ServiceHandlers<No
     ...operationHandlers(node, OF_NODE, facts.hostName),
     joinTeam: (request, { signal }) =>
       toProgress(node, joinTeam(node, request, { signal, hostName: facts.hostName })),
+    recoverStores: (request, { signal }) =>
+      recoverStores(node, request, { signal, hostName: facts.hostName }),
     listTypes: async () => ({ types: node.types.map(({ type, schema }) => ({ type, schema })) }),
     events: ({ resume }, { signal }) =>
       toEvents(node, node.events.subscribe(signal, resumedSeq(node, resume))),
@@ -126,10 +134,13 @@ const NONE = new Uint8Array(0);
 
 async function* toEvents(node: Node, events: AsyncIterable<NodeEvent>) {
   for await (const { kind, timeMs, storeId, peer, text, seq } of events) {
+    const team = storeId && node.teamOfData(storeId);
+    // The root says who is connected to a team. The sessions of its data also end at each checkpoint.
+    if (team && (kind === "peer-connected" || kind === "peer-disconnected")) continue;
     yield {
       kind: KINDS[kind],
       timeMs: BigInt(timeMs),
-      storeId: storeId ?? NONE,
+      storeId: team?.row.id ?? storeId ?? NONE,
       peer: peer ?? NONE,
       text,
       resume: concatBytes(u64be(node.startedMs), u64be(seq)),

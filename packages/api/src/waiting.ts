@@ -4,7 +4,12 @@ export interface Call {
   /** The method's name in code, such as `getStatus`. */
   readonly name: string;
   readonly isStream: boolean;
-  readonly request: { readonly store?: string; readonly rootsOnly?: boolean; readonly oneWrite?: boolean };
+  readonly request: {
+    readonly store?: string;
+    readonly rootsOnly?: boolean;
+    readonly oneWrite?: boolean;
+    readonly versionOnly?: boolean;
+  };
 }
 
 type Handler = (request: Call["request"], context: CallContext) => unknown;

@@ -57,7 +57,7 @@ describe("activity", () => {
         "ann added the child store "log"",
         "ben added b",
         "ben deleted a/1",
-        "ann admitted ben as writer",
+        "ben joined as writer",
         "ann invited a new writer",
         "ann changed a/1",
         "ann added a/1",

@@ -64,6 +64,7 @@ it.each(["team", "docs"])("is not in sync while a member lacks a write to %s", a
 it.each(["team", "docs"])("is not in sync while a file of %s exists only here", async (store) => {
   await using mesh = new Mesh();
   const { ann, ben } = await team(mesh);
+  await ben.client.store.setFileFetching({ store: "team", fetch: "on-demand" });
   await putFile(ann, "photo", mesh.random.bytes(200_000), store);
   const elsewhere = async (): Promise<bigint[]> =>
     (await ben.client.node.attention({})).concerns.flatMap(({ kind, count }) =>

@@ -11,7 +11,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { exportOf, join } from "../../../test/harness/nodes/client-steps.ts";
 import type { Device } from "../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
-import { writeText } from "../src/activity/describe-write.ts";
+import { describeWrite, writeText } from "../src/activity/describe-write.ts";
 import { guest, store } from "./team.ts";
 
 const HOUR_MS = 3_600_000;
@@ -47,7 +47,9 @@ async function scene({ isEncrypted = false } = {}) {
       vi.spyOn(cipher, "open").mockReturnValue(undefined),
       vi.spyOn(cipher, "isLocked").mockReturnValue(true),
     ];
-    await node.open(store).call("insert", { table: "tasks", id: toHex(self), fields: "{}", new: true });
+    await node
+      .open(store)
+      .state!.call("insert", { table: "tasks", id: toHex(self), fields: "{}", new: true });
     await mesh.until(() =>
       expect(Array.from(lockedWrites(tables), ({ author }) => toHex(author))).toContain(toHex(self)),
     );
@@ -133,12 +135,12 @@ describe("a notice", () => {
   it("cannot hide a change that a modified app adds to its write", async () => {
     const { ann, sealed } = await scene();
     const opened = ann.node.open(store);
-    await opened.call("insert", { table: "tasks", id: "a", fields: "{}", new: true });
+    await opened.state!.call("insert", { table: "tasks", id: "a", fields: "{}", new: true });
     const { op } = decodeOps(opened.log.at(opened.log.head.wseq).intention)!;
     assert(op.oneofKind === "app", "the last write is the insert");
     const app = { ...op.app, notice: sealed(ann, { title: "x" }) };
     const { intention } = opened.replica.submit({ op: { ...op, app } }, { sign: true });
-    expect(writeText(ann.node, opened, intention)).toBe("added tasks/a");
+    expect(writeText(opened, describeWrite(ann.node, opened, intention))).toBe("added tasks/a");
   });
 
   it("cannot disguise a write that pauses older software", async () => {

@@ -9,6 +9,7 @@ export function defaultDevice(): never {
 }
 
 export const SUBSCRIBERS_GET_PREVIEW = false;
+export const CAN_LISTEN = false;
 
 const nothing = (): undefined => undefined;
 
@@ -20,7 +21,6 @@ export {
   nothing as previewPlace,
   nothing as takeAccountLink,
   nothing as takeInvite,
-  nothing as warnOfUnknownOptions,
 };
 
 export function usingLink<T>(_link: string, use: () => Promise<T>): Promise<T> {

@@ -49,7 +49,13 @@ const NODE = "";
 
 /** Opens nothing yet. */
 export function nativeDevice(options: NativeDeviceOptions): NativeDevice {
-  checkOptions("nativeDevice", options, { sqlite: "function", getRandomValues: "function", types: "array?" });
+  checkOptions("nativeDevice", options, {
+    sqlite: "function",
+    getRandomValues: "function",
+    cryptography: "object?",
+    keyStore: "object?",
+    types: "array?",
+  });
   useRandomValues(options.getRandomValues);
   useCryptography(options.cryptography);
   let database: Database | undefined;

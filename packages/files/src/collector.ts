@@ -24,8 +24,8 @@ interface CollectorOptions {
 export class Collector {
   readonly #options: CollectorOptions;
   readonly #timer: Timer;
-  /** Blobs of uploads that no write has named yet. */
-  readonly #uploaded = new Set<string>();
+  /** Blobs of uploads that no write has named yet, and how often each was noted. `Infinity` if it was here before. */
+  readonly #uploaded = new Map<string, number>();
   #uploadedMs = -Infinity;
 
   constructor(options: CollectorOptions) {
@@ -43,8 +43,22 @@ export class Collector {
   noteUpload(name: string): void {
     if (!this.#isUploading) this.#uploaded.clear();
     this.#uploadedMs = this.#options.host.clock.now();
-    this.#uploaded.add(name);
+    const count = this.#uploaded.get(name) ?? (this.#options.blobs.sizes.has(name) ? Infinity : 0);
+    this.#uploaded.set(name, count + 1);
     this.noteArrival(name);
+  }
+
+  /** Frees the chunks of an upload that was refused, except those that anything else has brought or uses. */
+  async discardUpload(names: readonly string[]): Promise<void> {
+    const { host, notes } = this.#options;
+    for (const name of names) {
+      const count = this.#uploaded.get(name) ?? 0;
+      if (count > 1) this.#uploaded.set(name, count - 1);
+      if (count !== 1) continue;
+      this.#uploaded.delete(name);
+      notes.unusedSinceMs.set(name, host.clock.now() - GRACE_MS);
+    }
+    await this.sweep();
   }
 
   /** Ends the protection of all uploads, so that `sweep` can free the chunks of one that has failed. */

@@ -38,6 +38,7 @@ export interface FilesHost {
     isCertainlyAbsent(store: Store, member: PubKey): boolean;
   };
   readonly holderChanges?: { note(store: Store, what: "files"): void };
+  readonly totals?: { noteFilePiece(): void };
   readonly fetchModes: {
     of(store: Store): FetchMode;
     set(store: Store, mode: FetchMode, how: { keepsBelow: boolean }): Promise<void>;
@@ -168,6 +169,8 @@ export class NodeFiles {
       clock,
       logged: this.#host.logged,
       genesisHash: store.genesisHash,
+      assertInPlace: () => store.assertInPlace(),
+      onPiece: () => this.#host.totals?.noteFilePiece(),
       references: referencesOf(store),
       isSettled: () => {
         const row = catalog.entryOf(store)?.row;

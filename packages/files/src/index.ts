@@ -1,4 +1,3 @@
-export type { FilesCheck } from "./audit.ts";
 export type { BlobStorage } from "./disk/blob-storage.ts";
 export { isUnavailable } from "./is-unavailable.ts";
 export { NodeFiles, type Files, type FilesHost } from "./files.ts";

@@ -21,6 +21,8 @@ export interface ReplicateOptions {
   /** How many more members must hold the files if these do. */
   readonly shortfall: (holders: readonly PubKey[]) => number;
   readonly timeoutMs: number;
+  /** Whether to give up once no connected member makes progress, and not to wait for others. Default: false. */
+  readonly endsAtStall?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -33,7 +35,7 @@ export interface Replication {
   readonly full: PubKey[];
 }
 
-interface Round extends Pick<ReplicateOptions, "shortfall"> {
+interface Round extends Pick<ReplicateOptions, "shortfall" | "endsAtStall"> {
   readonly replication: Replication;
   readonly progress: Map<string, { readonly bytes: number; readonly sinceMs: number }>;
 }
@@ -48,13 +50,13 @@ export class Replicator {
   /** Resolves when it is done, when the time is up, or when the members that could help have no room. */
   async replicate(
     files: readonly FileRef[],
-    { shortfall, timeoutMs, signal }: ReplicateOptions,
+    { timeoutMs, signal, ...wish }: ReplicateOptions,
   ): Promise<Replication> {
     const { host, notes, closing } = this.#options;
     const replication: Replication = { isDone: false, holders: [], full: [] };
     const stop = signal === undefined ? closing : AbortSignal.any([signal, closing]);
     await withTimeout({ clock: host.clock, timeoutMs, signal: stop }, (over) =>
-      this.#poll(files, { replication, shortfall, progress: new Map() }, over).catch((error: unknown) => {
+      this.#poll(files, { ...wish, replication, progress: new Map() }, over).catch((error: unknown) => {
         if (!over.aborted || signal?.aborted === true) throw error;
       }),
     );
@@ -78,6 +80,11 @@ export class Replicator {
       replication.isDone = files.length === 0 || shortfall(replication.holders) === 0;
       if (replication.isDone || (replication.full.length > 0 && shortfall(this.#withRoom(replication)) > 0))
         return;
+      if (
+        round.endsAtStall === true &&
+        this.#choose(files, round).every((peer) => this.#isStalled(peer, round))
+      )
+        return;
       await unlessAborted(pause(host.clock, POLL_MS), signal);
     }
   }
@@ -94,8 +101,9 @@ export class Replicator {
   }
 
   /** Prefers members that hold the files or are fetching them. One that has stalled is still asked, but does not count. */
-  #choose(files: readonly FileRef[], { replication, shortfall, progress }: Round): PubKey[] {
-    const { host, peers, copies } = this.#options;
+  #choose(files: readonly FileRef[], round: Round): PubKey[] {
+    const { peers, copies } = this.#options;
+    const { replication, shortfall, progress } = round;
     const rank = (peer: PubKey): number =>
       files.every((file) => copies.holdersOf(file, [peer]).length > 0)
         ? 2
@@ -106,10 +114,14 @@ export class Replicator {
     for (const peer of peers.usable().sort((a, b) => rank(b) - rank(a))) {
       if (settled.has(toHex(peer)) || shortfall([...counted, peer]) >= shortfall(counted)) continue;
       chosen.push(peer);
-      const sinceMs = progress.get(toHex(peer))?.sinceMs ?? Infinity;
-      if (steadyNow(host.clock) - sinceMs < STALL_MS) counted.push(peer);
+      if (!this.#isStalled(peer, round)) counted.push(peer);
     }
     return chosen;
+  }
+
+  #isStalled(peer: PubKey, { progress }: Round): boolean {
+    const sinceMs = progress.get(toHex(peer))?.sinceMs ?? Infinity;
+    return steadyNow(this.#options.host.clock) - sinceMs >= STALL_MS;
   }
 
   /** Includes members that are offline, because they may come back in time. */

@@ -40,7 +40,7 @@ import { Fetcher } from "./fetcher.ts";
 import { Prefetcher } from "./prefetcher.ts";
 import { Lanes } from "./lanes.ts";
 import { ADDING_COUNT_MAX, SETTLE_MS, UPLOAD_MS } from "./limits.ts";
-import { hasFetchAlways } from "./compat/old-notes.ts";
+import { hasFetchAlways } from "./old-notes.ts";
 import { Notes } from "./notes.ts";
 import { Tasks } from "./tasks.ts";
 import { Peers } from "./wire/peers.ts";
@@ -144,7 +144,7 @@ export class StoreFiles {
   }
 
   static async open(host: StoreHost, storage: BlobStorage): Promise<StoreFiles> {
-    const sizes = await storage.open();
+    const sizes = await storage.open(host.assertInPlace);
     const text = await storage.readNotes();
     const isOutdated = hasFetchAlways(text);
     if (isOutdated) await host.fetchAlways();
@@ -185,7 +185,10 @@ export class StoreFiles {
 
   /** Makes a file of chunks that were added. Resolves when all of it is durable, so that a write may name it. */
   async addFile(size: bigint, hashes: readonly Uint8Array[]): Promise<FileRef> {
-    if (size > FILE_BYTES_MAX) throw new LatticeError("too-large", "a file has at most 1 GiB: split it");
+    if (size > FILE_BYTES_MAX) {
+      await this.#collector.discardUpload(hashes.map((hash) => toHex(hash)));
+      throw new LatticeError("too-large", `a file has at most ${FILE_BYTES_MAX} bytes (1 GiB): split it`);
+    }
     if (hashes.length !== chunkCountOf(size) || !hashes.every((hash) => isFileRef({ size, hash }))) {
       const text = `a file of ${size} bytes needs ${chunkCountOf(size)} chunk hashes of 32 bytes each`;
       throw new LatticeError("invalid-argument", text);

@@ -24,6 +24,10 @@ export interface StoreHost {
   readonly clock: Clock;
   /** Returns the function that takes the errors of a task that nobody waits for. */
   readonly logged: (task: string) => (error: unknown) => void;
+  /** Throws if the folder of the store was deleted, moved or replaced. */
+  readonly assertInPlace?: () => void;
+  /** Called for each piece of content that a peer has sent or taken. */
+  readonly onPiece?: () => void;
   /** By `keyOf`. It is the same object as long as the same things refer to the same files. Empty during a rebuild. */
   references(): ReadonlyMap<string, Reference>;
   /** False while the state may lack references, so that nothing may be freed. */

@@ -63,8 +63,21 @@ describe("storing", () => {
     );
     await expect(ann.files.addFile(999n, [sha256(SMALL)])).rejects.toThrow("does not have 999 bytes");
     await expect(ann.files.addFile(1000n, [])).rejects.toThrow("needs 1 chunk hashes");
-    await expect(ann.files.addFile(BigInt(FILE_BYTES_MAX + 1), [])).rejects.toThrow("at most 1 GiB");
+    await expect(ann.files.addFile(BigInt(FILE_BYTES_MAX + 1), [])).rejects.toThrow("(1 GiB)");
     await expect(ann.files.addBlob(new Uint8Array(CHUNK_BYTES + 1))).rejects.toThrow("a chunk has 1 to");
+  });
+
+  it("frees the chunks that only an upload of too many bytes has brought", async () => {
+    const { ann, file } = await withFile();
+    const shared = await ann.files.addChunk(utf8("of another upload"));
+    const before = ann.blobNames();
+    const hashes: Uint8Array[] = [];
+    for (const chunk of [CONTENT.subarray(0, CHUNK_BYTES), utf8("of another upload"), SMALL, SMALL])
+      hashes.push(await ann.files.addChunk(chunk));
+    await expect(ann.files.addFile(BigInt(FILE_BYTES_MAX + 1), hashes)).rejects.toThrow("(1 GiB)");
+    expect(ann.blobNames()).toEqual(before);
+    expect(await ann.read(file)).toBe(nameOf(CONTENT));
+    await ann.files.addFile(17n, [shared]);
   });
 
   it("starts after a crash that left half a chunk and damaged notes", async () => {

@@ -1,4 +1,4 @@
-import { kindOf } from "@lattice/model/check-options";
+import { kindOf } from "@lattice/model/check-arguments";
 import { LatticeError } from "@lattice/model/errors";
 
 export function checkBlob(content: unknown): void {

@@ -1,8 +1,7 @@
 /**
  * The port between a handle and its node, which runs in the same process or in another tab.
  *
- * Tabs of different releases call each other. So names and fields are only ever added, and a new behaviour gets a new
- * name: an older tab refuses an unknown call, but would ignore an unknown field. Only `operate` refuses that too.
+ * Both ends have the same `HANDLE_VERSION`, so raise that after a change.
  */
 import type { FileRef } from "@lattice/model/file-ref";
 import type {
@@ -35,23 +34,22 @@ export interface Handlers {
   operate(call: { name: string; store: string; request: object }, signal: AbortSignal): Promise<unknown>;
   /** Joins unless the device is a member already. The last event has the store. */
   join(request: JoinRequest, signal: AbortSignal): AsyncIterable<JoinEvent>;
-  joinWithPhrase: Handlers["join"];
   /** The id of the invite's store, if this device is a member of it. It does not use the invite. */
   findInvited(invite: string, signal: AbortSignal): Promise<string | undefined>;
   /** Covers the store of the invite with its children, or else all stores. */
   progress(invite: string | undefined): Promise<Omit<JoinProgress, "stage">>;
   newPhrase(): Promise<string>;
   /** With the id of a store, the answer need only be right for the stores of its team. */
-  list(store: string | undefined): Promise<StoreInfo[]>;
+  list(store: string | undefined): Promise<Listed[]>;
   find(request: { store: string | undefined; type: string }): Promise<StoreInfo>;
   create(request: { name: string; type: string; phrase?: string | undefined }): Promise<StoreInfo>;
   /** Returns the team if the device has it already, so it may run twice. */
   createTeam(request: TeamRequest, signal: AbortSignal): Promise<Opened>;
   findChild(request: ChildRequest, signal: AbortSignal): Promise<StoreInfo>;
+  /** The child with the data of a team. Undefined if the store has its data itself. */
+  findData(store: string, signal: AbortSignal): Promise<StoreInfo | undefined>;
   createChild(request: ChildRequest): Promise<StoreInfo>;
   ensureChild(request: ChildRequest, signal: AbortSignal): Promise<StoreInfo>;
-  createChildWithWindow: Handlers["createChild"];
-  ensureChildWithWindow: Handlers["ensureChild"];
   call(call: MethodCall, signal: AbortSignal): Promise<Uint8Array>;
   subscribe(call: MethodCall, signal: AbortSignal): AsyncIterable<StreamEvent>;
   callAt(call: PastCall, signal: AbortSignal): Promise<Uint8Array>;
@@ -63,7 +61,11 @@ export interface Handlers {
   status(store: string): Promise<StoreStatus>;
   watchStatus(store: string, signal: AbortSignal): AsyncIterable<StoreStatus>;
   confirmed(store: string, signal: AbortSignal): Promise<void>;
-  synced(request: { store: string; wait: boolean }, signal: AbortSignal): Promise<void>;
+  synced(request: SyncedRequest, signal: AbortSignal): Promise<void>;
+  /** Resolves when the node has synced the store once, or has given up. */
+  firstSync(store: string): Promise<void>;
+  /** Resolves when the node has handed on its writes in the store and below it, or has given up. */
+  handOn(store: string, signal: AbortSignal): Promise<void>;
   watchHoldings(store: string, signal: AbortSignal): AsyncIterable<Holding[]>;
   fileHolders(request: { store: string; files: readonly FileRef[] }): Promise<string[][]>;
   members(store: string): Promise<MemberInfo[]>;
@@ -73,7 +75,6 @@ export interface Handlers {
   watchNotices(request: { store: string; sinceMs: number }, signal: AbortSignal): AsyncIterable<NoticeInfo>;
   watchCircles(store: string, signal: AbortSignal): AsyncIterable<CircleInfo[]>;
   invite(request: InviteRequest, signal: AbortSignal): Promise<string>;
-  inviteGroup: Handlers["invite"];
   invites(request: { store: string }): Promise<InviteInfo[]>;
   uninvite(request: { store: string; id: string }): Promise<void>;
   setPhrase(request: { store: string; phrase: string; oldPhrase: string | undefined }): Promise<string[]>;
@@ -83,8 +84,6 @@ export interface Handlers {
   ): Promise<void>;
   setRole(request: MemberRequest & { role: Role }, signal: AbortSignal): Promise<void>;
   remove(request: MemberRequest & { force: boolean }, signal: AbortSignal): Promise<void>;
-  setRoleWithPhrase: Handlers["setRole"];
-  removeWithPhrase: Handlers["remove"];
   handOver(request: MemberRequest): Promise<void>;
   rename(request: { store: string; name: string }): Promise<void>;
   renamePerson: Handlers["rename"];
@@ -102,16 +101,15 @@ export interface Handlers {
   ): Promise<void>;
   link(store: string): Promise<string>;
   upgrade(store: string): Promise<void>;
-  /** Only an erasure has a reply, and not from older nodes. */
+  /** Only an erasure has a reply. */
   prune(
     request: { store: string; isErasure: boolean; force: boolean } & Pick<PruneOptions, "from" | "replace">,
     signal: AbortSignal,
   ): Promise<{ warnings: readonly string[] } | undefined>;
-  pruneWithCheckpoints: Handlers["prune"];
   leave(store: string, signal: AbortSignal): Promise<unknown>;
   forget(request: { store: string; force: boolean }): Promise<void>;
 
-  /** Like `createTeam` and `joinWithPhrase`, for all devices of the account. */
+  /** Like `createTeam` and `join`, for all devices of the account. */
   createAccountTeam: Handlers["createTeam"];
   joinAccountTeam: Handlers["join"];
   watchAccount(nothing: undefined, signal: AbortSignal): AsyncIterable<AccountStatus>;
@@ -179,12 +177,16 @@ export interface JoinRequest {
   readonly invite: string;
   readonly type: string;
   readonly name: string | undefined;
-  /** Only `joinWithPhrase` passes it. */
   readonly phrase?: string | undefined;
 }
 
 export interface JoinEvent extends JoinProgress {
   readonly store?: Opened;
+}
+
+export interface Listed extends StoreInfo {
+  /** Set for the stores that lists hide: the account, and each child with the data of its parent. */
+  readonly isInner?: true;
 }
 
 export interface Opened extends StoreInfo {
@@ -193,7 +195,7 @@ export interface Opened extends StoreInfo {
   readonly isInviteUnused?: boolean;
   /** What the node has warned of at the end of the join. `warning` lasts, but these pass. */
   readonly advice?: readonly string[];
-  /** The same as data. Older tabs do not send it. */
+  /** The same as data. */
   readonly problems?: readonly Problem[];
 }
 
@@ -216,7 +218,6 @@ export interface ChildRequest {
   readonly parent: string;
   readonly name: string;
   readonly type: string;
-  /** Only the calls `…WithWindow` pass it. */
   readonly windowMs?: number;
 }
 
@@ -226,10 +227,18 @@ export interface MethodCall {
   readonly method: string;
   readonly message: Uint8Array;
   readonly stale?: boolean;
+  /** A query does not wait for the node's first sync. */
+  readonly atOnce?: boolean;
   /** The position after which a stream continues. */
   readonly resume?: Uint8Array;
   /** An event to send before those of the stream. */
   readonly first?: Uint8Array | undefined;
+}
+
+export interface SyncedRequest {
+  readonly store: string;
+  readonly wait: boolean;
+  readonly withoutFiles?: boolean | undefined;
 }
 
 export interface PastCall extends Pick<MethodCall, "store" | "method" | "message"> {
@@ -258,7 +267,6 @@ export interface ChunkRequest {
 export interface MemberRequest {
   readonly store: string;
   readonly member: string;
-  /** `setRole` and `remove` do not pass it. */
   readonly phrase?: string | undefined;
 }
 
@@ -278,7 +286,6 @@ export interface InviteRequest {
   readonly role: Role;
   /** 0 means the default. */
   readonly expiresMs: number;
-  /** Only `inviteGroup` passes it. */
   readonly uses?: number | undefined;
   readonly isForPage: boolean;
 }

@@ -1,6 +1,6 @@
-import { checkOptions } from "@lattice/model/check-options";
+import { checkArguments, checkOptions } from "@lattice/model/check-arguments";
+import { LatticeError } from "@lattice/model/errors";
 import type { Opened } from "./calls.ts";
-import { checkText } from "./check-arguments.ts";
 import type { CreateOptions, TeamOptions } from "./device.ts";
 import { TEAM_CHILD, TEAM_WINDOW } from "./limits.ts";
 import type { Share } from "./share.ts";
@@ -16,12 +16,29 @@ export function creationOf<Client>(
   second?: CreateOptions<Client>,
 ): Creation<Client> {
   const isObject = typeof first === "object" && second === undefined;
-  if (!isObject) checkText("the name of the store", first);
-  const given = (isObject ? first : second) as TeamOptions<Client>;
-  checkOptions("create", given, { phrase: "string?", token: "string?", keeper: "string?", child: "string?" });
-  const name = isObject ? given.name : (first as string);
-  checkText("the name of the team", name);
-  return { ...given, name, isTeam: isObject || "token" in given || "keeper" in given };
+  if (!isObject)
+    checkArguments("create", [first, second], ["the name of the store: string", "the options: object"]);
+  const given = (isObject ? first : { name: first, ...second }) as TeamOptions<Client>;
+  checkOptions<TeamOptions<unknown>>("create", given, {
+    name: "string",
+    type: "any?",
+    phrase: "string?",
+    token: "string?",
+    keeper: "string?",
+    child: "string?",
+    window: "any?",
+    isForAccount: "boolean?",
+    signal: "signal?",
+  });
+  const isTeam = isObject || "token" in given || "keeper" in given;
+  if (!isObject && given.name !== first)
+    throw new LatticeError("invalid-argument", "create has got two names: pass only one");
+  if (!isTeam && !given.isForAccount && (given.window ?? given.child) !== undefined)
+    throw new LatticeError(
+      "invalid-argument",
+      "create: only a team on a keeper has a child and a window: use createChild",
+    );
+  return { ...given, isTeam };
 }
 
 export async function createOver(

@@ -49,7 +49,7 @@ export interface CreateOptions<Client> extends TypeOptions<Client>, AccountChoic
 export interface TeamOptions<Client> extends CreateOptions<Client>, KeeperOptions {
   /** The name of the root store. */
   readonly name: string;
-  /** The name of the child for the data. It has the type of the root. Default: `data`. */
+  /** The name of the child with the window. With `team-data`, or `app-tables` for tables, the team's own calls use it. Default: `data`. */
   readonly child?: string | undefined;
   /** How long the child keeps its writes: milliseconds, or a text such as `12h`. Default: `30d`. */
   readonly window?: string | number | undefined;
@@ -81,6 +81,11 @@ export interface ForceOptions extends SignalOptions {
   readonly force?: boolean | undefined;
 }
 
+export interface StoreSyncedOptions extends SyncedOptions {
+  /** Waits only for the writes, and leaves the files to the background. `@lattice/app` sets it in a join. */
+  readonly withoutFiles?: boolean | undefined;
+}
+
 export interface SignOutOptions extends ForceOptions {
   /** The id of the team that the user means to give up, or "" for none. Default: the device's team, if it has only one. */
   readonly store?: string | undefined;
@@ -92,7 +97,7 @@ export interface SignOutOptions extends ForceOptions {
 export interface Device {
   /** `store` is a name, an id or the start of an id. Default: the only root store of the type. Throws `not-found` if there is none. */
   open<Client>(store: string | undefined, options: TypeOptions<Client>): Promise<StoreHandle<Client>>;
-  /** Becomes a member, and resolves when it has a copy. If the device is a member already, this opens its copy, also offline. */
+  /** Becomes a member, and resolves when it has a copy of the data. If the device is a member already, this opens its copy, also offline. */
   join<Client>(invite: string, options: JoinOptions<Client>): Promise<StoreHandle<Client>>;
   /**
    * Creates a team: an encrypted root, which it returns, a child with a window, and a keeper that holds both. If the keeper
@@ -110,10 +115,10 @@ export interface Device {
    */
   signOut(options?: SignOutOptions): Promise<void>;
   /** For `@lattice/app`, whose account needs no open store. The caller closes it. */
-  share?(type: CalledType): Share;
+  share(type: CalledType): Share;
 }
 
-/** This device's copy of a store. A `watch…` method yields the value now and after each change, until the signal aborts or the handle closes. */
+/** This device's copy of a store, or of a team with its members and its data. A `watch…` method yields the value now and after each change, until the signal aborts or the handle closes. */
 export interface StoreHandle<Client> extends AsyncDisposable {
   readonly id: string;
   /** The name of the store when it was opened; empty if it had none. */
@@ -149,8 +154,13 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   watchStatus(options?: SignalOptions): AsyncGenerator<StoreStatus, void>;
   /** Resolves when another member or a keeper has all of this device's writes and files so far on disk, also in child stores. Waits while the device is offline. */
   confirmed(options?: SignalOptions): Promise<void>;
-  /** Resolves when this store and its children show all that the connected members and the keepers have now. Waits while the device is offline. */
-  synced(options?: SyncedOptions): Promise<void>;
+  /**
+   * Resolves when this store and its children show all that the connected members and the keepers have now. In Node, it also
+   * fetches the files that this device should hold, and hands on its own. Waits while the device is offline.
+   */
+  synced(options?: StoreSyncedOptions): Promise<void>;
+  /** For `@lattice/app`, whose reads use streams: waits as the first call of `client` does. */
+  firstSync(): Promise<void>;
   /** Also yields after a change of who holds files. A device that has left or was removed gets an empty list, because nobody confirms for it. */
   watchHoldings(options?: SignalOptions): AsyncGenerator<Holding[], void>;
   /** For each file, the keys of the other members that are known to have its content. Asks about files without any, and `watchHoldings` yields after an answer. */
@@ -163,8 +173,10 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   /** Frees the content that the store no longer refers to, without the usual delay. Returns the number of bytes. */
   freeFiles(options?: SignalOptions): Promise<number>;
 
-  /** The stores directly below this one, except destroyed ones. */
+  /** The stores directly below this one, except destroyed ones and the one that has a team's own data. */
   children(options?: SignalOptions): Promise<StoreInfo[]>;
+  /** For `@lattice/app`: opens the child that has a team's own data. Undefined if this store has its data itself. */
+  dataChild(options?: SignalOptions): Promise<StoreHandle<Client> | undefined>;
   /**
    * Opens a store below this one, by its name, its id or a path such as `photos/2024`. It must be closed on its own. Throws
    * `ambiguous` if several have that name.
@@ -207,7 +219,7 @@ export interface StoreHandle<Client> extends AsyncDisposable {
     phrase: string,
     options?: SignalOptions & { readonly oldPhrase?: string | undefined },
   ): Promise<string[]>;
-  /** Acts on all devices of a person. `member` is the person's name, or the key of one device, or the start of that. */
+  /** Acts on all devices of a person. `member` is the person's name or id, or the key of one device. The start of an id or key is enough. */
   setRole(member: string, role: Role, options: PhraseOptions & DryRun): Promise<Problem[]>;
   setRole(member: string, role: Role, options?: PhraseOptions): Promise<void>;
   /** Removes a person. Without `force`, first fetches what only their devices hold, and throws `failed-precondition` if it cannot. */
@@ -230,7 +242,7 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   removeDevice(device: string, options?: RemoveDeviceOptions): Promise<void>;
   /**
    * For admins: keeps the writes that a member had made before its removal, and that were cut because they had not arrived. Resolves
-   * with their number. If some are in the root store, that needs Lattice 0.4 from then on.
+   * with their number.
    */
   keepWrites(member: string, options?: SignalOptions): Promise<number>;
   /**
@@ -243,8 +255,8 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   /** Returns a text that leads to the root store, for a `join` with a phrase or after a lost disk. It grants nothing. */
   link(options?: SignalOptions): Promise<string>;
   /**
-   * Raises the root store to what this release supports, which `addDevice` needs. Only admins and owners may do that. It cannot be
-   * undone, and members with an older release pause until they are updated.
+   * Raises the root store to the newest schema of your own store type. Only admins and owners may do that. It cannot be
+   * undone, and members with older code for the type pause until they are updated.
    */
   upgrade(options?: SignalOptions): Promise<void>;
 
@@ -269,6 +281,6 @@ export interface StoreHandle<Client> extends AsyncDisposable {
    * Without `force`, throws `failed-precondition` unless members confirm now that they hold all writes and files.
    */
   forget(options?: { readonly force?: boolean }): Promise<void>;
-  /** Waits for running writes and ends all streams. Syncing stops when all handles of the device are closed. Can be called twice. */
+  /** Waits for running writes and ends all streams. In a folder, it hands its writes to reachable peers, and the last handle syncs both ways, while that makes progress. Can be called twice. */
   close(): Promise<void>;
 }

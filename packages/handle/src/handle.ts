@@ -1,17 +1,24 @@
 /** The one implementation of `StoreHandle`, which describes its methods. */
-import { checkOptions, kindOf } from "@lattice/model/check-options";
+import { checkArguments, checkCalls, checkOptions } from "@lattice/model/check-arguments";
 import { LatticeError } from "@lattice/model/errors";
 import type { FileRef } from "@lattice/model/file-ref";
 import { pastTimeMs } from "@lattice/rpc/calling";
 import type { Methods } from "@lattice/store";
 import { checkBlob } from "./blob-bytes.ts";
-import type { Argument, CallName, Opened, Reply } from "./calls.ts";
-import { checkText, checkCalledType } from "./check-arguments.ts";
-import type { ChildOptions, ForceOptions, NewChildOptions, StoreHandle } from "./device.ts";
+import type { Argument, CallName, Listed, Opened, Reply } from "./calls.ts";
+import { checkCalledType } from "./checks/check-type.ts";
+import type {
+  ChildOptions,
+  ForceOptions,
+  NewChildOptions,
+  StoreHandle,
+  StoreSyncedOptions,
+} from "./device.ts";
+import { HANDLE_RULES } from "./checks/handle-rules.ts";
 import { linkStart } from "./invite-link.ts";
 import { lossesIn } from "./losses-in.ts";
 import { isWriteOperation, type Operations } from "./operations.ts";
-import { peopleOf, withPerson } from "./people-of.ts";
+import { peopleOf } from "./people-of.ts";
 import { keeping, type Share } from "./share.ts";
 import { pastClient, storeClient } from "./store-client.ts";
 import { supplyTokens } from "./supply-tokens.ts";
@@ -32,7 +39,6 @@ import type {
   Problem,
   PruneOptions,
   RemoveDeviceOptions,
-  SyncedOptions,
   RestoreOptions,
   RestoreResult,
   Role,
@@ -57,6 +63,10 @@ export class Handle<Client> implements StoreHandle<Client> {
   readonly joinProblems: StoreHandle<Client>["joinProblems"];
   readonly client: Methods<Client>;
 
+  static {
+    checkCalls("", this.prototype, HANDLE_RULES);
+  }
+
   constructor(
     share: Share,
     { id, name, isEncrypted, warning = "", isInviteUnused = false, advice = [], problems }: Opened,
@@ -76,9 +86,16 @@ export class Handle<Client> implements StoreHandle<Client> {
   get operations(): Operations {
     const operation =
       (name: string) =>
-      async (given: SignalOptions = {}) => {
-        checkOptions(name, given, {});
-        const { signal, ...request } = given;
+      async (given: SignalOptions & { readonly store?: never } = {}, surplus?: object) => {
+        checkArguments(name, [given, surplus], ["the request: object", {}]);
+        // The node checks the fields, except `store`, which would not count.
+        const { signal, store, ...request } = given;
+        checkOptions<SignalOptions>(name, { signal }, { signal: "signal?" });
+        if (store !== undefined)
+          throw new LatticeError(
+            "invalid-argument",
+            `${name} has no field "store": it acts on the store of its handle`,
+          );
         const options = { signal: this.#share.until(signal), isWrite: isWriteOperation(name, request) };
         return await this.#share.calls.request("operate", { name, store: this.id, request }, options);
       };
@@ -96,9 +113,8 @@ export class Handle<Client> implements StoreHandle<Client> {
   }
 
   async restore(time: Date | number, options: RestoreOptions = {}): Promise<RestoreResult> {
-    checkOptions("restore", options, { dryRun: "boolean?" });
     const { prefix = "", dryRun = false, signal } = options;
-    if (!(prefix instanceof Uint8Array)) checkText("the prefix", prefix);
+    if (!(prefix instanceof Uint8Array)) checkArguments("restore", [prefix], ["the prefix: string"]);
     const bytes = typeof prefix === "string" ? new TextEncoder().encode(prefix) : prefix;
     const request = { store: this.id, atMs: pastTimeMs(time), prefix: bytes, dryRun };
     return await (dryRun ? this.#read("restore", request, signal) : this.#write("restore", request, signal));
@@ -117,9 +133,13 @@ export class Handle<Client> implements StoreHandle<Client> {
     await this.#read("confirmed", this.id, signal);
   }
 
-  async synced(options: SyncedOptions = {}): Promise<void> {
-    checkOptions("synced", options, { wait: "boolean?" });
-    await this.#read("synced", { store: this.id, wait: options.wait ?? true }, options.signal);
+  async synced(options: StoreSyncedOptions = {}): Promise<void> {
+    const { wait = true, withoutFiles, signal } = options;
+    await this.#read("synced", { store: this.id, wait, withoutFiles }, signal);
+  }
+
+  firstSync(): Promise<void> {
+    return this.#share.firstSync(this.id);
   }
 
   async *watchHoldings({ signal }: SignalOptions = {}): AsyncGenerator<Holding[], void> {
@@ -127,8 +147,6 @@ export class Handle<Client> implements StoreHandle<Client> {
   }
 
   async fileHolders(files: readonly FileRef[], { signal }: SignalOptions = {}): Promise<string[][]> {
-    if (!Array.isArray(files))
-      throw new LatticeError("invalid-argument", `the files must be an array, not ${kindOf(files)}`);
     return await this.#read("fileHolders", { store: this.id, files: files.map(checkedFile) }, signal);
   }
 
@@ -156,29 +174,28 @@ export class Handle<Client> implements StoreHandle<Client> {
   }
 
   async children({ signal }: SignalOptions = {}): Promise<StoreInfo[]> {
-    const all = await this.#read("list", this.id, signal);
-    return all.filter(({ parent, isDestroyed }) => parent === this.id && isDestroyed !== true);
+    return (await this.#children(signal)).filter(({ isInner }) => !isInner);
+  }
+
+  async dataChild({ signal }: SignalOptions = {}): Promise<StoreHandle<Client> | undefined> {
+    const info = await this.#read("findData", this.id, signal);
+    return info && this.handleOf(this.#share.another(this.#type), info, this.#type);
   }
 
   async child<Child>(name: string, options: ChildOptions<Child>): Promise<StoreHandle<Child>> {
-    checkOptions("child", options, { create: "boolean?" });
     return await this.#below(options.create === true ? "ensureChild" : "findChild", name, options);
   }
 
   async createChild<Child>(name: string, options: NewChildOptions<Child>): Promise<StoreHandle<Child>> {
-    checkOptions("createChild", options, {});
     return await this.#below("createChild", name, options);
   }
 
   async prune(options: PruneOptions = {}): Promise<void> {
-    checkOptions("prune", options, { force: "boolean?", from: "string?", replace: "string?" });
     const { force = false, from, replace, signal } = options;
-    const call = (from ?? replace) === undefined ? "prune" : "pruneWithCheckpoints";
-    await this.#write(call, { store: this.id, isErasure: false, force, from, replace }, signal);
+    await this.#write("prune", { store: this.id, isErasure: false, force, from, replace }, signal);
   }
 
   async erase(options: ForceOptions = {}): Promise<void> {
-    checkOptions("erase", options, { force: "boolean?" });
     const reply = await this.#write(
       "prune",
       { store: this.id, isErasure: true, force: options.force ?? false },
@@ -189,12 +206,11 @@ export class Handle<Client> implements StoreHandle<Client> {
   }
 
   async members({ signal }: SignalOptions = {}): Promise<MemberInfo[]> {
-    return (await this.#read("members", this.id, signal)).map(withPerson);
+    return await this.#read("members", this.id, signal);
   }
 
   async *watchMembers({ signal }: SignalOptions = {}): AsyncGenerator<MemberInfo[], void> {
-    const lists = this.#share.calls.stream("watchMembers", this.id, { signal: this.#share.until(signal) });
-    for await (const members of lists) yield members.map(withPerson);
+    yield* this.#share.calls.stream("watchMembers", this.id, { signal: this.#share.until(signal) });
   }
 
   async *watchNotices({ signal, cursor }: WatchNoticesOptions = {}): AsyncGenerator<NoticeInfo, void> {
@@ -210,24 +226,13 @@ export class Handle<Client> implements StoreHandle<Client> {
   }
 
   async invite(options: InviteOptions & SignalOptions = {}): Promise<string> {
-    checkOptions("invite", options, {
-      role: "string?",
-      expiresMs: "number?",
-      page: "string?",
-      uses: "number?",
-    });
     const { role = "writer", expiresMs, page, uses = 1, signal } = options;
     if (expiresMs !== undefined && !(expiresMs > 0))
       throw new LatticeError("invalid-argument", "invite: expiresMs must be more than 0");
     const start = page === undefined ? "" : linkStart(page);
-    const request = { store: this.id, role, expiresMs: expiresMs ?? 0, isForPage: page !== undefined };
+    const request = { store: this.id, role, expiresMs: expiresMs ?? 0, uses, isForPage: page !== undefined };
     // This may run twice, because an invite whose secret nobody has got admits nobody.
-    return (
-      start +
-      (await (uses === 1
-        ? this.#read("invite", request, signal)
-        : this.#read("inviteGroup", { ...request, uses }, signal)))
-    );
+    return start + (await this.#read("invite", request, signal));
   }
 
   async invites({ signal }: SignalOptions = {}): Promise<InviteInfo[]> {
@@ -237,8 +242,6 @@ export class Handle<Client> implements StoreHandle<Client> {
   uninvite(id: string, options: SignalOptions & DryRun): Promise<Problem[]>;
   uninvite(id: string, options?: SignalOptions): Promise<void>;
   async uninvite(id: string, options: SignalOptions & Partial<DryRun> = {}): Promise<Problem[] | void> {
-    checkText("the id of the invite", id);
-    checkOptions("uninvite", options, { dryRun: "boolean?" });
     const { dryRun, signal } = options;
     if (dryRun) return (await this.operations.uninvite({ invite: id, dryRun, signal })).warnings;
     await this.#write("uninvite", { store: this.id, id }, signal);
@@ -248,8 +251,6 @@ export class Handle<Client> implements StoreHandle<Client> {
     phrase: string,
     options: SignalOptions & { readonly oldPhrase?: string | undefined } = {},
   ): Promise<string[]> {
-    checkText("the phrase", phrase);
-    checkOptions("setPhrase", options, { oldPhrase: "string?" });
     return await this.#write(
       "setPhrase",
       { store: this.id, phrase, oldPhrase: options.oldPhrase },
@@ -264,13 +265,9 @@ export class Handle<Client> implements StoreHandle<Client> {
     role: Role,
     options: PhraseOptions & Partial<DryRun> = {},
   ): Promise<Problem[] | void> {
-    checkText("the member", member);
-    checkText("the role", role);
-    checkOptions("setRole", options, { phrase: "string?", dryRun: "boolean?" });
     const { phrase, dryRun, signal } = options;
     if (dryRun) return (await this.operations.setRole({ member, role, phrase, dryRun, signal })).warnings;
-    const call = phrase === undefined ? "setRole" : "setRoleWithPhrase";
-    await this.#write(call, { store: this.id, member, role, phrase }, signal);
+    await this.#write("setRole", { store: this.id, member, role, phrase }, signal);
   }
 
   remove(member: string, options: ForceOptions & PhraseOptions & DryRun): Promise<Problem[]>;
@@ -279,33 +276,25 @@ export class Handle<Client> implements StoreHandle<Client> {
     member: string,
     options: ForceOptions & PhraseOptions & Partial<DryRun> = {},
   ): Promise<Problem[] | void> {
-    checkText("the member", member);
-    checkOptions("remove", options, { force: "boolean?", phrase: "string?", dryRun: "boolean?" });
     const { force = false, phrase, dryRun, signal } = options;
     if (dryRun)
       return lossesIn(await this.operations.revoke({ member, force, phrase, dryRun, signal }), force);
-    const call = phrase === undefined ? "remove" : "removeWithPhrase";
-    await this.#write(call, { store: this.id, member, force, phrase }, signal);
+    await this.#write("remove", { store: this.id, member, force, phrase }, signal);
   }
 
   async handOver(member: string, options: PhraseOptions = {}): Promise<void> {
-    checkText("the member", member);
-    checkOptions("handOver", options, { phrase: "string?" });
     await this.#write("handOver", { store: this.id, member, phrase: options.phrase }, options.signal);
   }
 
   async rename(name: string, { signal }: SignalOptions = {}): Promise<void> {
-    checkText("the name", name);
     await this.#write("rename", { store: this.id, name }, signal);
   }
 
   async renamePerson(name: string, { signal }: SignalOptions = {}): Promise<void> {
-    checkText("the name", name);
     await this.#write("renamePerson", { store: this.id, name }, signal);
   }
 
   async addDevice(options: Pick<InviteOptions, "page"> & SignalOptions = {}): Promise<string> {
-    checkOptions("addDevice", options, { page: "string?" });
     const { page, signal } = options;
     const start = page === undefined ? "" : linkStart(page);
     // Like an invite, this may run twice.
@@ -318,28 +307,15 @@ export class Handle<Client> implements StoreHandle<Client> {
     device: string,
     options: RemoveDeviceOptions & Partial<DryRun> = {},
   ): Promise<Problem[] | void> {
-    checkText("the device", device);
-    checkOptions("removeDevice", options, {
-      keep: "array?",
-      keepAdmitted: "boolean?",
-      dryRun: "boolean?",
-      force: "boolean?",
-      phrase: "string?",
-    });
     const { since, keep = [], keepAdmitted, dryRun, force = false, phrase, signal } = options;
-    for (const kept of keep) checkText("a device to keep", kept);
+    for (const kept of keep) checkArguments("removeDevice", [kept], ["a device to keep: string"]);
     const sinceMs = since === undefined ? 0 : pastTimeMs(since);
     const request = { device, sinceMs, keep, keepAdmitted, force, phrase };
-    // An older tab would ignore `keepAdmitted` in the named call, but it refuses this one.
-    if (dryRun || keepAdmitted) {
-      const plan = await this.operations.revokeDevice({ ...request, dryRun: true, signal });
-      if (dryRun) return lossesIn(plan, force);
-    }
+    if (dryRun) return lossesIn(await this.operations.revokeDevice({ ...request, dryRun, signal }), force);
     await this.#write("removeDevice", { store: this.id, ...request }, signal);
   }
 
   async keepWrites(member: string, { signal }: SignalOptions = {}): Promise<number> {
-    checkText("the member", member);
     return await this.#write("keepWrites", { store: this.id, member }, signal);
   }
 
@@ -348,7 +324,6 @@ export class Handle<Client> implements StoreHandle<Client> {
   }
 
   async addKeeper(options: KeeperOptions): Promise<string> {
-    checkOptions("addKeeper", options, { token: "string?", keeper: "string?" });
     const { token, keeper: address, signal } = options;
     // This may run twice, because the second time only renews the token.
     return await this.#read("addKeeper", { store: this.id, token, address }, signal);
@@ -364,8 +339,6 @@ export class Handle<Client> implements StoreHandle<Client> {
     keeper: string,
     options: ForceOptions & { readonly dryRun?: boolean } = {},
   ): Promise<Problem[] | void> {
-    checkText("the keeper", keeper);
-    checkOptions("removeKeeper", options, { force: "boolean?", dryRun: "boolean?" });
     const { force, dryRun, signal } = options;
     if (dryRun === true)
       return (await this.operations.removeKeeper({ keeper, force, dryRun, signal })).warnings;
@@ -381,7 +354,6 @@ export class Handle<Client> implements StoreHandle<Client> {
   }
 
   async leave(options: LeaveOptions = {}): Promise<void> {
-    checkOptions("leave", options, { person: "boolean?", phrase: "string?", force: "boolean?" });
     const { person, phrase, force = false, signal } = options;
     if (person === true) await this.#write("leaveAsPerson", { store: this.id, phrase, force }, signal);
     else await this.#read("leave", this.id, signal);
@@ -395,7 +367,7 @@ export class Handle<Client> implements StoreHandle<Client> {
   }
 
   close(): Promise<void> {
-    return this.#share.close();
+    return this.#share.close(this.id);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -428,24 +400,27 @@ export class Handle<Client> implements StoreHandle<Client> {
     return this.#warning !== "" ? { ...status, warnings: [this.#warning, ...status.warnings] } : status;
   }
 
+  async #children(signal: AbortSignal | undefined): Promise<Listed[]> {
+    const all = await this.#read("list", this.id, signal);
+    return all.filter(({ parent, isDestroyed }) => parent === this.id && isDestroyed !== true);
+  }
+
   async #below<Child>(
     call: "findChild" | "createChild" | "ensureChild",
     name: string,
     { type, window, signal }: NewChildOptions<Child>,
   ): Promise<StoreHandle<Child>> {
-    checkText("the name of a child store", name);
     checkCalledType(type);
     if (window !== undefined && call === "findChild")
       throw new LatticeError("invalid-argument", "only a new child can get a window: pass create: true");
     const windowed = window === undefined ? undefined : { windowMs: windowMsOf(window) };
     const share = this.#share.another(type);
     const request = { parent: this.id, name, type: type.type, ...windowed };
-    const callName = windowed && call !== "findChild" ? (`${call}WithWindow` as const) : call;
     const isWrite = call === "createChild";
     return await keeping(share, async () => {
       const isTaken =
-        isWrite && name !== "" && (await this.children({ signal })).some((each) => each.name === name);
-      const info = await share.calls.request(callName, request, { signal, isWrite });
+        isWrite && name !== "" && (await this.#children(signal)).some((each) => each.name === name);
+      const info = await share.calls.request(call, request, { signal, isWrite });
       if (isTaken)
         // oxlint-disable-next-line no-console
         console.warn(`Lattice: another child is named "${name}" too: open them by id, or rename one`);

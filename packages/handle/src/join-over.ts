@@ -1,16 +1,9 @@
-import { checkOptions } from "@lattice/model/check-options";
 import { abortError } from "@lattice/rpc/calling";
 import type { Opened } from "./calls.ts";
-import { checkText } from "./check-arguments.ts";
 import type { JoinOptions } from "./device.ts";
 import { inviteIn } from "./invite-link.ts";
 import type { Share } from "./share.ts";
 import { showAdvice } from "./show-advice.ts";
-
-export function checkJoin(invite: unknown, options: unknown): void {
-  checkText("the invite", invite);
-  checkOptions("join", options, { name: "string?", phrase: "string?", onProgress: "function?" });
-}
 
 /** Joins a store with an invite or a link, and shows the node's warnings on the console. */
 export async function joinOver(
@@ -19,7 +12,7 @@ export async function joinOver(
   { type, name, phrase, onProgress, signal, isForAccount }: JoinOptions<unknown>,
 ): Promise<Opened> {
   const request = { invite: inviteIn(invite) ?? invite, type: type.type, name, phrase };
-  const call = isForAccount ? "joinAccountTeam" : phrase === undefined ? "join" : "joinWithPhrase";
+  const call = isForAccount ? "joinAccountTeam" : "join";
   for await (const { store, ...progress } of calls.stream(call, request, { signal })) {
     onProgress?.(progress);
     if (store !== undefined) return showAdvice(store);

@@ -11,9 +11,3 @@ export function peopleOf(members: readonly MemberInfo[]): PersonWithDevices[] {
     devices,
   }));
 }
-
-/** Makes a member a person of its own, unless it has one. The leading tab may run a release that knows no people. */
-export function withPerson(member: Omit<MemberInfo, "device" | "person" | "isRemovable">): MemberInfo {
-  const { key: id, name, isMe } = member;
-  return { device: name, person: { id, name, isMe, hasPhrase: false }, isRemovable: false, ...member };
-}

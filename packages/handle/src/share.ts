@@ -7,16 +7,29 @@ export abstract class Share {
   readonly #closing = new AbortController();
   readonly #writes = new Set<Promise<unknown>>();
   #closed: Promise<void> | undefined;
+  /** A share serves one handle, and so one store. */
+  #firstSync: Promise<void> | undefined;
   abstract readonly calls: Calls;
 
   /** Returns a share that is closed on its own, of a node that knows the type. */
   abstract another(type: CalledType): Share;
 
+  /** See `StoreHandle.firstSync`. */
+  async firstSync(store: string): Promise<void> {
+    this.#firstSync ??= this.calls.request("firstSync", store).catch((error: unknown) => {
+      // The read that follows gets the error of a closed store.
+      if (LatticeError.from(error).details["cause"] !== "partial") return;
+      this.#firstSync = undefined;
+      throw error;
+    });
+    await this.#firstSync;
+  }
+
   /** Hears that this device has given up a store. */
   noteStoreGivenUp(): void {}
 
   /** Called once, when all writes have ended. */
-  protected abstract release(): Promise<void>;
+  protected abstract release(store: string | undefined): Promise<void>;
 
   /** The event that a stream begins with if another node must start it again from the beginning. Default: none. */
   gapOf(_type: CalledType, _method: string): Uint8Array | undefined {
@@ -41,17 +54,17 @@ export abstract class Share {
     this.#closing.signal.throwIfAborted();
   }
 
-  /** Can be called twice. */
-  close(): Promise<void> {
-    this.#closed ??= this.#close();
+  /** Can be called twice. A handle passes the id of its store. */
+  close(store?: string): Promise<void> {
+    this.#closed ??= this.#close(store);
     return this.#closed;
   }
 
-  async #close(): Promise<void> {
+  async #close(store: string | undefined): Promise<void> {
     this.#closing.abort(closedError());
     // The caller of each write gets its error.
     await Promise.allSettled(this.#writes);
-    await this.release();
+    await this.release(store);
   }
 }
 

@@ -3,18 +3,19 @@ import { methodsOver, pastTimeMs, refuseStreamAt, type EncodedCall } from "@latt
 import type { CallOptions, Methods } from "@lattice/store";
 import type { MethodCall, StreamEvent } from "./calls.ts";
 import type { Share } from "./share.ts";
-import { commandsOf, type CalledType } from "./store-service.ts";
+import { commandsOf, isStoreService, type CalledType } from "./store-service.ts";
 
 export function storeClient<Client>(share: Share, store: string, type: CalledType<Client>): Methods<Client> {
   const { calls } = share;
   const commands = commandsOf(type);
+  const haste = isStoreService(type) && type.readsAtOnce === true ? { atOnce: true } : undefined;
   const call = async (
     request: MethodCall,
     { signal }: CallOptions = {},
   ): Promise<{ message: Uint8Array }> => ({
     message: commands.includes(request.method)
       ? await share.writing(() => calls.request("call", request, { signal, isWrite: true }))
-      : await calls.request("call", request, { signal: share.until(signal) }),
+      : await calls.request("call", { ...request, ...haste }, { signal: share.until(signal) }),
   });
   const subscribe = (request: MethodCall, { signal }: CallOptions = {}): AsyncIterable<StreamEvent> =>
     calls.stream("subscribe", request, {

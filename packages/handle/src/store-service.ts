@@ -7,6 +7,8 @@ export interface StoreService<Client = unknown> extends Pick<
 > {
   /** The camelCase names of the methods that may write. */
   readonly commands: readonly string[];
+  /** Whether its queries feed live values, and so do not wait for the node's first sync. Default: false. */
+  readonly readsAtOnce?: boolean;
 }
 
 export type CalledType<Client = unknown> = StoreType<Client> | StoreService<Client>;

@@ -14,6 +14,6 @@ export async function supplyTokens(
         // The team keeps its warning, and the node asks again later.
       }
   } catch {
-    // The node has stopped, or runs in a tab with an older release.
+    // The node has stopped.
   }
 }

@@ -71,15 +71,15 @@ export interface AccountStatus {
    * `isSaved` also says that the user still has it, as far as this device knows.
    */
   readonly isPhraseSaved: boolean;
-  /** How many passkeys were given the phrase. The user may have deleted some. Missing while a tab of release 0.4 leads. */
-  readonly passkeyCount?: number;
+  /** How many passkeys were given the phrase. The user may have deleted some. */
+  readonly passkeyCount: number;
   /** Whether the phrase and a keeper would bring back all teams and the private tables as they are now. */
   readonly isSaved: boolean;
   /**
    * Whether the account is connected to a keeper or another device. If not, `teams` may lack those that another device has
-   * added. Missing while a tab of an earlier release leads.
+   * added.
    */
-  readonly isOnline?: boolean;
+  readonly isOnline: boolean;
   readonly teams: readonly TeamInfo[];
   readonly devices: readonly AccountDevice[];
   readonly problems: readonly Problem[];
@@ -117,7 +117,7 @@ export interface MemberInfo {
   readonly name: string;
   /** The name of the device alone. */
   readonly device: string;
-  /** In a store that has not been upgraded, each member is a person of its own. */
+  /** In an old store that no admin has opened yet, each member is a person of its own. */
   readonly person: PersonInfo;
   /** Undefined for a former member. Those are listed because their writes still show. */
   readonly role: Role | undefined;
@@ -278,8 +278,8 @@ export interface RestoreResult {
   readonly missingFiles: readonly Uint8Array[];
   /** Restoring this time undoes the restore. Undefined if nothing was written, or if an earlier write has the same millisecond. */
   readonly undoMs: number | undefined;
-  /** Such as that rows of a circle were left out. Absent while a tab of release 0.5 runs the node. */
-  readonly warnings?: readonly string[];
+  /** Such as that rows of a circle were left out. */
+  readonly warnings: readonly string[];
 }
 
 /** A part of a team with rows that only its people can read. */

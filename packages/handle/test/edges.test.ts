@@ -21,7 +21,7 @@ function appOn(mesh: Mesh, who: string) {
 
 const TEAM = { type: kvstore.type, child: "data", windowMs: 30 * 86_400_000 };
 
-/** The released call of a handle for an operation, and its argument. */
+/** The named call of a handle for an operation, and its argument. */
 const NAMED: Record<string, (request: any) => [string, unknown]> = {
   ...Object.fromEntries(
     "setRole handOver keepWrites leaveAsPerson invite addDevice addKeeper removeKeeper newPhrase showPhrase linkDevice joinAccount recoverAccount removeFromAccount deleteAccount saveAccount"
@@ -53,7 +53,9 @@ const warningsIn = (reply: any): any[] => [
 
 const command: Edge = async (mesh, who, name, request) => {
   const { node, store } = mesh.device(who).client as any;
-  return warningsIn(await (node[name] ?? store[name])(request));
+  // Only the call of a handle takes a store for a phrase.
+  const given = name === "replacePhrase" ? { ...request, store: undefined } : request;
+  return warningsIn(await (node[name] ?? store[name])(given));
 };
 
 const operations: Edge = async (mesh, who, name, { store, ...request }) => {
@@ -116,7 +118,7 @@ async function story(edge: Edge, isKeeperUp: boolean) {
     if (isError && outcome.code === "unavailable") await edge(mesh, who, name, request);
   }
   const join = async (who: string, role = "writer") =>
-    allOf(mesh.device(who).client.node.join(await ann.store.invite({ store, role })));
+    allOf(mesh.device(who).client.node.join({ token: (await ann.store.invite({ store, role })).token }));
 
   await step("ann", "createTeam", { name: store, token: keeper.token() });
   await step("ann", "showPhrase");
@@ -282,7 +284,7 @@ it("gives apps plain JSON, and refuses what it does not know", async () => {
     ["revoke", { phrase: ["a"] }, "revoke: phrase must be a string"],
     ["revokeDevice", { keep: [1] }, "revokeDevice: keep must be strings"],
     ["listInvites", { cursor: "xyz" }, "listInvites: cursor must be hex"],
-    ["revoke", "ben", "revoke needs an object"],
+    ["revoke", "ben", "revoke: the request must be an object"],
   ] as const)
     await expect((store.operations as any)[name](request)).rejects.toThrow(text);
 });

@@ -37,12 +37,7 @@ describe("the members", () => {
     const { ann, ben, settled } = await team("ann", "ben");
     await ann.setRole("ben", "reader");
     await settled();
-    for (const call of [
-      () => ben.invite(),
-      () => ben.setRole("ben", "admin"),
-      () => ben.remove("ann"),
-      () => ben.rename("Ben"),
-    ])
+    for (const call of [() => ben.invite(), () => ben.setRole("ben", "admin"), () => ben.remove("ann")])
       await expect(call()).rejects.toMatchObject({ code: "permission-denied" });
     for (const call of [
       () => ann.invite({ role: "boss" as never }),
@@ -98,19 +93,18 @@ describe("the holdings", () => {
   });
 
   it("come again when a file has a new holder", async () => {
-    const { ann, ben, settled } = await team("ann", "ben");
-    await settled();
+    const { ann, ben, part, join } = await team("ann", "ben");
+    part("ben");
     const file = await ann.uploadFile(new Blob(["content"]));
     await ann.client.put({ key: utf8("file"), file });
-    const annsKey = await keyOf(ann);
-    const bensKey = await keyOf(ben);
-    const before = (await heldBy(ann))["ben"]!;
     const holdings = ann.watchHoldings();
-    while ((await holdings.next()).value![0]!.seqs[annsKey] === before);
-    expect(await ann.fileHolders([file])).toEqual([[]]);
-    await ben.downloadFile(file);
     await holdings.next();
-    expect(await ann.fileHolders([file])).toEqual([[bensKey]]);
+    expect(await ann.fileHolders([file])).toEqual([[]]);
+    // Without a keeper, Ben fetches the file by himself.
+    join();
+    do await holdings.next();
+    while ((await ann.fileHolders([file]))[0]!.length === 0);
+    expect(await ann.fileHolders([file])).toEqual([[await keyOf(ben)]]);
     await holdings.return();
   });
 });

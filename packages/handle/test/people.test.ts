@@ -1,8 +1,7 @@
 import { kvstore } from "@lattice/kvstore";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { until } from "../../../test/harness/until.ts";
 import { memoryDevices } from "../src/memory/index.ts";
-import { withPerson } from "../src/people-of.ts";
 import { get, keyOf, put, type, type Notes } from "./team.ts";
 
 /** Ann owns the store and has a phrase. Ben is a writer. The other devices have not joined. */
@@ -26,6 +25,18 @@ async function peopleAt(handle: Notes): Promise<Record<string, string>> {
 }
 
 describe("a person", () => {
+  it("goes by their id after the device that gave it to them was removed", async () => {
+    const { ann, ben, settled, ...devices } = await office();
+    const { id } = (await ben.people()).find(({ isMe }) => isMe)!;
+    await devices.phone.join(await ben.addDevice(), type);
+    await settled();
+    await ann.removeDevice(id, { keep: ["ben (phone)"] });
+    await ann.setRole(id, "reader");
+    expect(await peopleAt(ann)).toEqual({ ann: "owner ann", ben: "reader phone" });
+    await ann.remove(id);
+    expect(await peopleAt(ann)).toEqual({ ann: "owner ann" });
+  });
+
   it("adds a device without an admin, and is promoted and removed as a whole", async () => {
     const { ann, ben, part, join, settled, ...devices } = await office();
     part("ann");
@@ -132,29 +143,4 @@ describe("a person", () => {
     ])
       await expect(call()).rejects.toMatchObject({ code: "invalid-argument" });
   });
-});
-
-it("a store without people has a person for each member, until it is upgraded", async () => {
-  await using world = memoryDevices(["ann", "ben", "phone"], { types: [kvstore] });
-  const [first, second, third] = world.devices;
-  const warn = vi.spyOn(console, "warn").mockReturnValue();
-  onTestFinished(() => warn.mockRestore());
-  const ann = await first!.create("notes", type);
-  const ben = await second!.join(await ann.invite(), { ...type, phrase: await second!.newPhrase() });
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("phrase")]]);
-  await ben.renamePerson("Ben");
-  const id = await keyOf(ben);
-  expect(await ben.people()).toContainEqual(expect.objectContaining({ id, name: "Ben", hasPhrase: false }));
-  await expect(ben.addDevice()).rejects.toThrow(/upgrade/);
-  await expect(ben.upgrade()).rejects.toMatchObject({ code: "permission-denied" });
-
-  await ann.upgrade();
-  await world.settled();
-  const phone = await third!.join(await ben.addDevice(), type);
-  expect(await phone.people()).toContainEqual(expect.objectContaining({ id, name: "Ben", isMe: true }));
-});
-
-it("a member from a tab with an older release is a person of its own", () => {
-  const member = { key: "ab", name: "ann", role: "owner", isMe: true, isConnected: false } as const;
-  expect(withPerson(member)).toMatchObject({ device: "ann", person: { id: "ab", name: "ann", isMe: true } });
 });

@@ -28,10 +28,13 @@ it("a status has the advice of a warning without a code", async () => {
 
 it("a handle has the warnings of its join", async () => {
   vi.spyOn(console, "warn").mockReturnValue();
-  const world = memoryDevices(["ann", "ben"], { types: [kvstore] });
+  const world = memoryDevices(["ann", "ben", "phone"], { types: [kvstore] });
   onTestFinished(() => world.close());
-  const [ann, ben] = world.devices;
+  const [ann, ben, phone] = world.devices;
   const notes = await ann!.create("notes", type);
-  const joined = await ben!.join(await notes.invite(), { ...type, phrase: await ben!.newPhrase() });
-  expect([notes.joinProblems, joined.joinProblems]).toMatchObject([[], [{ advice: [{ kind: "upgrade" }] }]]);
+  const phrase = await ben!.newPhrase();
+  await ben!.join(await notes.invite(), { ...type, phrase });
+  // The phrase is Ben's, so it cannot cover a device of Ann.
+  const joined = await phone!.join(await notes.addDevice(), { ...type, phrase });
+  expect([notes.joinProblems, joined.joinProblems]).toMatchObject([[], [{ code: "other" }]]);
 });

@@ -2,7 +2,8 @@
 import { kvstore, mapOf, type KvStoreClient } from "@lattice/kvstore";
 import { onTestFinished } from "vitest";
 import type { StoreHandle } from "../src/index.ts";
-import { memoryDevices, type MemoryDevices } from "../src/memory/index.ts";
+import { memoryDevices } from "../src/memory/index.ts";
+import { type MemoryDevices } from "../src/memory/device-group.ts";
 
 export const type = { type: kvstore };
 export type Notes = StoreHandle<KvStoreClient>;

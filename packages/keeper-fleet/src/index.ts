@@ -5,7 +5,7 @@
  */
 export type { Bucket, Database, Engines } from "./engines/engines.ts";
 export { Postgres } from "./engines/postgres.ts";
-export { findKeeper, otherKeys, prepareEngines, type KnownKeeper } from "./engines/prepare-engines.ts";
+export { findKeeper, otherKeys, prepareEngines } from "./engines/prepare-engines.ts";
 export { KeeperProcess, type FleetFigures, type KeeperProcessOptions } from "./keeper-process.ts";
 export { exportDirectory } from "./moving/export-directory.ts";
 export { assertNotOlder } from "./moving/earlier-imports.ts";

@@ -1,7 +1,7 @@
 /** Tells a newcomer when the fault is the keeper's, and not that of the invite or the phrase. */
 import { LatticeError } from "@lattice/model";
 import type { sync } from "@lattice/proto";
-import { FaultRefusal, KEEPER_LACKS_STORE, lossText, type JoinGrant } from "@lattice/sync";
+import { FaultRefusal, lossText, REFUSAL_TEXTS, type JoinGrant } from "@lattice/sync";
 import type { KeeperDisk } from "./keeper-disk.ts";
 import { RESTORE_NOTICE_MS } from "./limits.ts";
 
@@ -38,13 +38,15 @@ export function unknownPass(
   { recoveryTag }: sync.JoinRequest,
   loss: sync.KeeperFault | undefined,
 ): LatticeError {
-  if (loss === undefined) return new LatticeError("invite-invalid", KEEPER_LACKS_STORE);
+  if (loss === undefined)
+    return new LatticeError("invite-invalid", REFUSAL_TEXTS.unknownStore, {
+      details: { refusal: "unknownStore" },
+    });
   const start = `the keeper ${lossText(loss)}`;
   if (loss.isDamaged === true) {
     const text = `${start}, so it cannot check this ${recoveryTag ? "phrase" : "invite"}: try again when a device with a copy has been online, or tell the keeper's operator`;
     return new FaultRefusal("unavailable", text, loss);
   }
-  // Release 0.4 replaces the text of `invite-invalid` in a recovery.
   return recoveryTag
     ? new FaultRefusal(
         "not-found",

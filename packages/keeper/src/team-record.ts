@@ -42,7 +42,7 @@ export interface TeamRecord {
   readonly hostlessMs?: number | undefined;
   /** Undefined if no device has a push subscription. */
   readonly pushDuty?: PushDuty | undefined;
-  /** The `activeMs` of its last closing by a process that had push on. Release 0.5 leaves it unchanged. */
+  /** The `activeMs` of its last closing by a process that had push on. */
   readonly pushedMs?: number | undefined;
   /** When it was last open. */
   readonly activeMs: number;

@@ -20,15 +20,7 @@ export interface TeamsOptions
     CapacityOptions,
     Pick<
       TeamOptions,
-      | "disk"
-      | "transport"
-      | "signer"
-      | "clock"
-      | "random"
-      | "version"
-      | "relayQuotaBytes"
-      | "log"
-      | "pushGateway"
+      "disk" | "transport" | "signer" | "clock" | "random" | "relayQuotaBytes" | "log" | "pushGateway"
     > {
   /** Opens the channels of one team. Default: `transport`. */
   readonly transportOf?: ((id: string) => Transport) | undefined;

@@ -193,22 +193,6 @@ describe("an invite for a group", () => {
     const { ann } = await founded(mesh);
     await expect(ann.client.store.invite({ ...TEAM, ...request })).rejects.toThrow(text);
   });
-
-  it("needs the upgrade, which older invites outlast", async () => {
-    await using mesh = new Mesh({ firstLevel: 3 });
-    const { ann } = await founded(mesh);
-    const older = await ann.client.store.invite({ ...TEAM, role: "admin" });
-    await expect(ann.client.store.invite({ ...TEAM, uses: 2 })).rejects.toThrow("needs level 4");
-    expect(await ann.client.store.upgrade(TEAM)).toMatchObject({ levelFrom: 3, levelTo: 4 });
-    const { token } = await ann.client.store.invite({ ...TEAM, uses: 2 });
-    await put(ann, "after");
-    await onKeeper(ann);
-    await ann.stop();
-    const ben = await joined(mesh, "ben", older.token);
-    const cara = await joined(mesh, "cara", token);
-    for (const each of [ben, cara]) await mesh.until(async () => "after" in (await contentOf(each)));
-    expect((await ben.client.store.listPeers(TEAM)).peers.find(({ self }) => self)!.role).toBe("admin");
-  });
 });
 
 describe("a phrase", () => {

@@ -1,4 +1,4 @@
-/** Somebody who has seen an invite or a phrase, against a team with a keeper. Each case runs at both levels. */
+/** Somebody who has seen an invite or a phrase, against a team with a keeper. */
 import type { Offered, Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import { HeldKeys, offerIn, recipientOf, type RootCipher } from "@lattice/keyring";
@@ -6,7 +6,6 @@ import { toHex, utf8, type Signer } from "@lattice/model";
 import {
   admission,
   chainEndOf,
-  enrolByInvite,
   enrolByTicket,
   ownActor,
   systemStep,
@@ -55,7 +54,6 @@ async function enrolAtKeeper(
   const channel = await transport.open(helpers![0]!.peer, JOIN_PROTOCOL, helpers![0]);
   await requestJoin(channel, {
     genesisHash,
-    secret,
     proof: { secretHash: inviteId(token), proof: proveInvite(secret, { genesisHash, member }) },
     enrol: (offer) => sign(inviteSigner(secret), offer),
     nodeName: "",
@@ -67,7 +65,7 @@ async function enrolAtKeeper(
 /** Whether the holder of the token could read what the device writes now, if it got the log. */
 async function opensNextWrite({ node }: Device, token: string): Promise<boolean> {
   const root = node.open("team");
-  await root.call("put", { key: utf8("k"), value: utf8("secret") });
+  await root.state!.call("put", { key: utf8("k"), value: utf8("secret") });
   const held = new HeldKeys(root.genesisHash, [recipientOf(inviteSeed(decodeInviteToken(token).secret))]);
   for (const at of [...root.system.ops()]) {
     const offer = offerIn(at, (id) => root.system.op(id)!.op!);
@@ -87,11 +85,9 @@ function offerFor(root: Store, invite: Signer, nowMs: number): Offer {
   return { ...seat, sealed: NOTHING, after: NOTHING, genesisId: history.genesis.intention.id };
 }
 
-describe.each([3, 4])("at level %i", (firstLevel) => {
-  const enrol = firstLevel === 3 ? enrolByInvite : enrolByTicket;
-
+describe("with a leaked invite or phrase", () => {
   it("a keeper takes no part of an enrolment, so the invitee has only its own phrase", async () => {
-    await using mesh = new Mesh({ firstLevel });
+    await using mesh = new Mesh();
     const { ann } = await founded(mesh);
     const { token } = await ann.client.store.invite(TEAM);
     await onKeeper(ann);
@@ -99,11 +95,11 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
     const [, phrase] = await withPhrase(mesh, "thief");
     const thief = { ...mesh.device("thief").node.people.newcomer, signer: mesh.signer("mal") };
     const planting = enrolAtKeeper(mesh, token, async (invite, offer) =>
-      enrol(invite, offer, thief).slice(0, 1),
+      enrolByTicket(invite, offer, thief).slice(0, 1),
     );
     await expect(planting).rejects.toThrow("the enrolment is invalid");
     const withoutEffect = enrolAtKeeper(mesh, token, async (invite, offer) =>
-      enrol(invite, offer, { ...thief, name: "x".repeat(300) }),
+      enrolByTicket(invite, offer, { ...thief, name: "x".repeat(300) }),
     );
     await expect(withoutEffect).rejects.toThrow("the enrolment is invalid");
     const [ben, own] = await withPhrase(mesh, "ben");
@@ -117,7 +113,7 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
   });
 
   it("a leaked phrase stays dead after its person has returned with a new one", async () => {
-    await using mesh = new Mesh({ firstLevel });
+    await using mesh = new Mesh();
     const { ann } = await founded(mesh);
     const [ben, leaked] = await withPhrase(mesh, "ben");
     await join(ben, (await ann.client.store.invite(TEAM)).token);
@@ -136,7 +132,7 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
   });
 
   it("an admin that has seen a closed code cannot pose as the owner unnoticed", async () => {
-    await using mesh = new Mesh({ firstLevel });
+    await using mesh = new Mesh();
     const { ann, invite } = await founded(mesh);
     const mal = await invite("cara", "admin");
     const { token } = await ann.client.store.addDevice(TEAM);
@@ -146,7 +142,7 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
     const code = inviteSigner(decodeInviteToken(token).secret);
     const spy = mesh.signer("spy");
     const offer = offerFor(root, code, mesh.clock.now());
-    await root.ingest(enrol(code, offer, { ...mal.node.people.newcomer, signer: spy }));
+    await root.ingest(enrolByTicket(code, offer, { ...mal.node.people.newcomer, signer: spy }));
     await ownActor(root).write([
       admission(spy, { genesisHash: root.genesisHash, person: offer.person, role: Role.ADMIN }, {}),
     ]);
@@ -154,14 +150,11 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
     const { system } = ann.node.open("team");
     const isOwn = system.devicesOf(ann.self).some((key) => toHex(key) === toHex(spy.publicKey));
     const findings = findingsOn(ann).join();
-    expect([isOwn, findings.includes("comes from a closed invite")]).toEqual([
-      firstLevel === 3,
-      firstLevel === 3,
-    ]);
+    expect([isOwn, findings.includes("comes from a closed invite")]).toEqual([false, false]);
   });
 
   it("an expired code opens no new write, although its maker stays offline", async () => {
-    await using mesh = new Mesh({ firstLevel });
+    await using mesh = new Mesh();
     const { ann, invite } = await founded(mesh);
     const ben = await invite("ben");
     const cara = await invite("cara");
@@ -170,17 +163,11 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
     await Promise.all([ann.stop(), ben.stop()]);
     expect(await opensNextWrite(cara, token)).toBe(true);
     mesh.skip(365 * DAY_MS);
-    if (firstLevel === 3) {
-      expect(findingsOn(cara).join()).toContain("an expired invite still opens new writes");
-      await ann.start();
-      await mesh.pass(60_000);
-    }
     expect(await opensNextWrite(cara, token)).toBe(false);
-    expect(findingsOn(cara).join()).not.toContain("expired invite");
   });
 
   it("a withdrawn invite opens no new write", async () => {
-    await using mesh = new Mesh({ firstLevel });
+    await using mesh = new Mesh();
     const { ann } = await founded(mesh);
     const { token, invite } = await ann.client.store.invite(TEAM);
     expect(await opensNextWrite(ann, token)).toBe(true);
@@ -189,7 +176,7 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
   });
 
   it("a readmission says that it brings the phrase back", async () => {
-    await using mesh = new Mesh({ firstLevel });
+    await using mesh = new Mesh();
     const { ann } = await founded(mesh);
     await join((await withPhrase(mesh, "ben"))[0], (await ann.client.store.invite(TEAM)).token);
     await mesh.pass(2_000);
@@ -200,7 +187,7 @@ describe.each([3, 4])("at level %i", (firstLevel) => {
   });
 
   it("a recovery does not take a history that hides a removal", async () => {
-    await using mesh = new Mesh({ firstLevel });
+    await using mesh = new Mesh();
     const { ann, invite, phrase } = await founded(mesh);
     await invite("ben");
     await onKeeper(ann);
@@ -241,32 +228,6 @@ it("a closing cuts the rows of a thief that has used the same invite at the keep
     op.oneofKind === "revoke" ? [op.revoke] : [],
   );
   expect(revokes.filter(({ isClosing }) => isClosing !== true)).toEqual([]);
-});
-
-it("at level 3, a key that a dishonest member has planted is reported, listed and cut", async () => {
-  await using mesh = new Mesh({ firstLevel: 3 });
-  const { ann, invite } = await founded(mesh);
-  const mal = await invite("cara");
-  const { token } = await ann.client.store.invite(TEAM);
-  await mesh.pass(2_000);
-  await ann.stop();
-  const [thief, phrase] = await withPhrase(mesh, "thief");
-  const root = mal.node.open("team");
-  const key = inviteSigner(decodeInviteToken(token).secret);
-  await root.ingest(
-    enrolByInvite(key, offerFor(root, key, mesh.clock.now()), thief.node.people.newcomer).slice(0, 1),
-  );
-  await mesh.pass(2_000);
-  const [ben, own] = await withPhrase(mesh, "ben");
-  await join(ben, token);
-  expect(findingsOn(ben).join()).toContain("by somebody who had seen its invite");
-  const phrases = (await ben.client.store.listPeers(TEAM)).phrases!.phrases.filter((each) => each.own);
-  expect(phrases.map(({ other }) => other)).toEqual([true, undefined]);
-  const { link } = await ben.client.store.link(TEAM);
-  await recovered(mesh, "tablet", { token: link, phrase: own });
-  await ann.start();
-  await mesh.until(() => expect(findingsOn(ben)).toEqual([]), 120_000);
-  await expect(recovered(mesh, "spy", { token: link, phrase })).rejects.toThrow("no present member");
 });
 
 describe("a member that has seen the invite for a group", () => {

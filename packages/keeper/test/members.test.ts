@@ -212,7 +212,7 @@ describe("a team with only a keeper online", () => {
     await putFile(ann, child, "stays", CONTENT);
     await putFile(ann, child, "goes", CONTENT);
     await kept(mesh, ann, root);
-    await child.call("delete", { key: utf8("goes") });
+    await child.state!.call("delete", { key: utf8("goes") });
 
     mesh.skip(8 * DAY_MS);
     child = await ann.pruning.prune(child, { isErasure: true });

@@ -36,7 +36,7 @@ it("a new quota reaches the members at once, and holds until a later token is us
   await mesh.pass(1_000);
   await (await ann.keepers()).add(root, { token: mesh.keeper().token({ quotaBytes: MIB }) });
   await kept(mesh, ann, root);
-  await expect(operator.setLimits("b", {})).rejects.toThrow('no team belongs to the account "b"');
+  await expect(operator.setLimits("b", {})).rejects.toThrow('no team belongs to the customer "b"');
 });
 
 it("a suspended account gets no write, newcomer or team in, and its members are told", async () => {
@@ -55,14 +55,14 @@ it("a suspended account gets no write, newcomer or team in, and its members are 
           .warnings()
           .map((line) => say(line))
           .join(),
-      ).toContain("because the account is suspended"),
+      ).toContain("because the customer is suspended"),
     600_000,
   );
-  await expect(createTeam(ann, mesh.keeper().token(), "second")).rejects.toThrow("the account is suspended");
+  await expect(createTeam(ann, mesh.keeper().token(), "second")).rejects.toThrow("the customer is suspended");
   const ben = await mesh.node("ben");
   mesh.cut(ann, ben);
   await ann.close();
-  await expect(redeem(ben, token)).rejects.toThrow("the account is suspended");
+  await expect(redeem(ben, token)).rejects.toThrow("the customer is suspended");
   await operator.setSuspended("a", false);
   const back = await mesh.node("ann");
   await kept(mesh, back, back.open("team"));

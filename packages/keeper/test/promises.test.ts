@@ -15,7 +15,7 @@ it("a changed write is not taken, although a later one of its author is signed",
   const own = await createRoot(await ann.start());
   const other = await share(ann.node, own, await ben.start());
   mesh.cut(ann, ben);
-  await Promise.all(["a", "b"].map((key) => own.call("put", { key: utf8(key), value: utf8("v") })));
+  await Promise.all(["a", "b"].map((key) => own.state!.call("put", { key: utf8(key), value: utf8("v") })));
   const ids = [...own.history.local.inIdOrder()].flat().map(({ id }) => id);
   const [first, last] = [...own.history.batchesOf(ids.slice(-2))].flatMap(({ items }) => items);
   const changed = first!.body.with(-1, first!.body.at(-1)! ^ 1);

@@ -126,7 +126,7 @@ describe("writes that only an unreachable keeper has confirmed", () => {
   }
 
   it("are reported when they turn up, and one call keeps them for everybody", async () => {
-    await using mesh = new Mesh({ firstLevel: 3 });
+    await using mesh = new Mesh();
     const { ann, invite } = await missed(mesh);
     for (const line of warningsOf(ann)) expect(line).toContain("has cut 1 earlier write of ben");
     expect(await contentOf(ann, "team")).toEqual({});
@@ -136,11 +136,9 @@ describe("writes that only an unreachable keeper has confirmed", () => {
         { name: "team", ...counts },
         { name: "notes", ...counts },
       ],
-      raisesLevel: true,
-      outdated: [],
     };
     expect(await ann.client.store.keepWrites({ ...TEAM, member: "ben", dryRun: true })).toMatchObject(kept);
-    expect(ann.node.open("team").system.levelNow()).toBe(3);
+    expect(warningsOf(ann)).toHaveLength(2);
     expect(await ann.client.store.keepWrites({ ...TEAM, member: "ben" })).toMatchObject(kept);
     expect(warningsOf(ann)).toEqual([]);
     const cara = await invite("cara");

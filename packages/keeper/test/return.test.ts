@@ -74,7 +74,7 @@ it("says so if the new token has no room for the team", async () => {
   await using mesh = new Mesh();
   const { ben, token, addAgain } = await withNewAdmin(mesh);
   await ben.client.node.createTeam({ name: "diary", keeper: token });
-  await expect(addAgain()).rejects.toThrow("the keeper refuses: the account may have 1 team");
+  await expect(addAgain()).rejects.toThrow("the keeper refuses: the customer may have 1 team");
 });
 
 it("takes it back although its old customer is suspended", async () => {

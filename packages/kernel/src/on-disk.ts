@@ -1,4 +1,5 @@
 /** `#on-disk` in Node: the exports that need files. */
 export { loadIdentity, loadIdentitySeed, placeIdentitySeed, readIdentitySeed } from "./embed/identity.ts";
 export { directoryPlace, storePaths } from "./embed/directory-place.ts";
-export { openStore } from "./embed/open-store-in-directory.ts";
+export { beginCopy, openStore } from "./embed/open-store-in-directory.ts";
+export { assertNoUnfinishedCopy } from "./embed/unfinished-copy.ts";

@@ -1,7 +1,6 @@
 /** What a node needs to write and follow checkpoints. This entry is not published. */
 export type { Archives } from "./base/place.ts";
 export type { Span } from "./log/coverage.ts";
-export type { CheckpointRef } from "./log/snapshot.ts";
 export { auditSnapshot } from "./prune/audit.ts";
 export {
   checkpointName,

@@ -78,23 +78,6 @@ describe("a gate", () => {
     store.ownChain.claim("rebuild", 5);
     expect(store.status().blocks).toEqual([{ kind: "missing-own-writes", cause: "rebuild" }]);
   });
-
-  it("obeys the fields that a replica had in release 0.2", async () => {
-    const { store, get, put, rename } = await open();
-    const { replica } = store;
-    replica.whyArchived = "shelved";
-    await expect(get()).rejects.toMatchObject({ code: "failed-precondition", message: "shelved" });
-    expect(replica.whyArchived).toBe("shelved");
-    replica.whyArchived = "";
-    replica.whyWritesPause = () => "later";
-    await expect(rename()).rejects.toMatchObject({ code: "unavailable", message: "later" });
-    expect(() => replica.assertMayWrite()).toThrow("later");
-    replica.whyWritesPause = undefined;
-    replica.isLeaving = () => true;
-    await expect(put()).rejects.toMatchObject({ code: "permission-denied" });
-    replica.isLeaving = undefined;
-    await put();
-  });
 });
 
 describe("a closed store", () => {

@@ -81,8 +81,7 @@ describe("a history", () => {
       const list = (cursor: Uint8Array) => [...ann.history.local.list(cursor, { reverse })];
       const all = list(new Uint8Array(0));
       expect(all.map(({ ordinal }) => ordinal)).toEqual(reverse ? [3, 2, 1] : [1, 2, 3]);
-      expect(list(all[0]!.next)).toEqual(all.slice(1));
-      expect(all[2]!.next).toHaveLength(0);
+      expect(list(all[1]!.cursor)).toEqual(all.slice(1));
       expect(() => list(Uint8Array.of(1))).toThrow("invalid cursor");
     }
   });

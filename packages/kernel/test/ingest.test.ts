@@ -242,7 +242,7 @@ describe("an intention whose time is ahead of the clock", () => {
     made.ingest([admitAlice, admitBob]);
     const batches = how === "together" ? [[parent, cited, own]] : [[own], [cited], [parent]];
     for (const batch of batches) made.ingest(batch);
-    expect(made.isBehindItself).toBe(false);
+    expect(made.ownChain.missing()).toBeUndefined();
     expect(made.log.heads().map(toHex)).toEqual([toHex(own.intention.id)]);
     expect(Object.fromEntries(made.ingest([unrelated]).report.heldByReason)).toEqual({ future: 1 });
   });

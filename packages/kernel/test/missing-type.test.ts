@@ -26,11 +26,10 @@ it("a store without its type forwards writes and follows the members, and has a 
     expect(keeper.roster.can(ben.author, "write")).toBe(round === "first");
     expect([keeper.state, keeper.gate.find("needs-update")]).toEqual([undefined, undefined]);
     await expect(keeper.submit({})).rejects.toMatchObject({ code: "failed-precondition" });
-    expect(() => keeper.digest()).toThrow("cannot read it");
     await keeper.close();
 
     await using reader = await openStoreAt({ place, type: kvstore, signer });
-    expect(reader.state?.digest()).toEqual(ann.digest());
+    expect(reader.state?.digest()).toEqual(ann.state!.digest());
     expect(await mapOf(reader.methods).get("round")).toBe(round);
   }
 });

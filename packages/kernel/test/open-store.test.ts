@@ -17,12 +17,12 @@ describe("a store on disk", () => {
   it("keeps its data when it is reopened", async () => {
     const first = await openStore({ directory, type: kvstore });
     await first.methods.put({ key, value });
-    const digest = first.digest();
+    const digest = first.state!.digest();
     await first.close();
 
     const second = await openStore({ directory, type: kvstore });
     expect((await second.methods.get({ key })).value).toEqual(value);
-    expect(second.digest()).toEqual(digest);
+    expect(second.state!.digest()).toEqual(digest);
     expect(second.id).toEqual(first.id);
     await second.close();
   });
@@ -90,11 +90,12 @@ describe("a write that was never sent", () => {
   ])("counts as sent if release 0.1 has since opened the store and %s", async (_, leave) => {
     const store = await openStore({ directory, type: kvstore });
     await store.methods.put({ key, value });
+    const { wseq } = store.log.head;
     await store.close();
     await change((meta) => {
       leave(meta);
     });
-    expect(await reopen()).toBe(2);
-    expect(await reopen()).toBe(2);
+    expect(await reopen()).toBe(wseq);
+    expect(await reopen()).toBe(wseq);
   });
 });

@@ -73,7 +73,7 @@ describe("writes that were made while the clock was an hour ahead", () => {
     owner.replica.submit(weaver.Ops.fromBinary(admitOps(carl)), { sign: true });
     owner.clock.jump(-HOUR_MS);
     redate(owner);
-    const tip = owner.replica.ownTip().id;
+    const tip = owner.replica.ownChain.tip().id;
     expect(owner.replica.system.roleNow(carl.publicKey)).toBe(2);
     expect(owner.replica.system.voidReason(tip)).toBe("");
     owner.connect();
@@ -276,7 +276,7 @@ describe("writes that another copy of the log has redated, and whose end arrives
     else redate(desk);
     while (desk.replica.catchUp().more);
     expect(desk.replica.floating.count).toBe(0);
-    expect(desk.replica.isBehindItself).toBe(false);
+    expect(desk.replica.ownChain.missing()).toBeUndefined();
     expect(picture(desk.replica)).toEqual(picture(copy.replica));
   });
 });

@@ -211,11 +211,14 @@ describe("a full disk", () => {
     await expect(put1(store, "lost")).rejects.toMatchObject({ code: "disk-full" });
     expect(picture(store.replica)).toEqual(before);
     expect(await valueOf(store)).toBe("kept");
-    expect([store.isDiskFull, told]).toEqual([true, ["full"]]);
+    expect([store.gate.find("disk-full") !== undefined, told]).toEqual([true, ["full"]]);
     logDisk.fault = undefined;
     await put1(store, "later");
     await settle();
-    expect([store.isDiskFull, told]).toEqual([false, ["full", "witnessed 3", "room"]]);
+    expect([store.gate.find("disk-full") !== undefined, told]).toEqual([
+      false,
+      ["full", "witnessed 3", "room"],
+    ]);
     const want = picture(store.replica);
     const after = await open({ log: log.crash() });
     expect(await valueOf(after.store)).toBe("later");
@@ -281,7 +284,7 @@ describe("a full disk", () => {
         const want = picture(store.replica);
         const after = await open({ log: log.crash() });
         expect(picture(after.store.replica)).toEqual(want);
-        expect(after.store.digest()).toEqual(store.digest());
+        expect(after.store.state!.digest()).toEqual(store.state!.digest());
       }
     },
   );
@@ -293,11 +296,11 @@ describe("a full disk", () => {
     await put1(store, "two");
     await settle();
     expect(await valueOf(store)).toBe("two");
-    expect(store.isDiskFull).toBe(true);
+    expect(store.gate.find("disk-full")).toBeDefined();
     stateDisk.fault = undefined;
     await put1(store, "three");
     await settle();
-    expect(store.isDiskFull).toBe(false);
+    expect(store.gate.find("disk-full")).toBeUndefined();
     const want = picture(store.replica);
     const after = await open({ log: log.crash() });
     expect(picture(after.store.replica)).toEqual(want);
@@ -438,23 +441,25 @@ describe("streams", () => {
     expect((await pending[0]!).done).toBe(true);
     await store.close();
     await expect(put1(store, "late")).rejects.toMatchObject({ code: "closed" });
-    expect(() => store.subscribe("watch", {})).toThrow(/closed/);
+    expect(() => store.state!.subscribe("watch", {})).toThrow(/closed/);
   });
 });
 
 describe("an only member's log from release 0.5", () => {
   it("stays offered after a session without writes, at the cost of one flush", async () => {
     const old = await open();
-    await old.store.beginSession();
+    old.store.replica.withheld.countSession(1);
+    await old.store.history.unsent.release();
     await put1(old.store, "sent");
     const sent = old.store.ownChain.tip();
     // That release leaves no such row.
     old.log.transaction((table) => table("meta").delete(utf8("exported")));
     await old.log.flush();
     const upgraded = await open({ log: old.log.crash() });
-    await upgraded.store.beginSession();
+    upgraded.store.replica.withheld.countSession(1);
+    await upgraded.store.history.unsent.release();
     const flush = vi.spyOn(upgraded.log, "flush");
-    await upgraded.store.beginSession();
+    await upgraded.store.history.unsent.release();
     expect(flush).not.toHaveBeenCalled();
     const { store } = await open({ log: upgraded.log.crash() });
     await put1(store, "offline");
@@ -473,34 +478,34 @@ describe("a restored backup", () => {
       ],
       [],
     );
-    store.replica.noteOwnSeqElsewhere(peer, 2);
+    store.replica.ownChain.claim(peer, 2);
     await expect(put1(store, "fork")).rejects.toMatchObject({ code: "unavailable", retry: true });
     await store.ingest([ahead[0]!]);
     await expect(put1(store, "fork")).rejects.toMatchObject({ code: "unavailable" });
     await store.ingest([ahead[1]!]);
     await put1(store, "after");
     expect(store.log.forkCount()).toBe(0);
-    expect(store.replica.ownTip().seq).toBe(3);
+    expect(store.replica.ownChain.tip().seq).toBe(3);
   });
 
   it("is not blocked by a peer that is gone or claims writes that it does not have", async () => {
     const { store } = await open();
     const peer = signerNamed("peer").publicKey;
-    store.replica.noteOwnSeqElsewhere(peer, 1000);
+    store.replica.ownChain.claim(peer, 1000);
     await expect(put1(store, "no")).rejects.toMatchObject({ code: "unavailable" });
-    store.replica.forgetPeer(peer);
+    store.replica.ownChain.dropClaim(peer);
     await put1(store, "yes");
   });
 
   it("waits for a member for as long as none is connected, and then for a limited time", async () => {
     const { store, clock } = await open();
     const unknown = signerNamed("unknown").publicKey;
-    store.replica.noteOwnSeqElsewhere(unknown, 1000, { isCertain: true });
+    store.replica.ownChain.claim(unknown, 1000, { isCertain: true });
     clock.advance(10 * OWN_CHAIN_CLAIM_MS_MAX);
-    store.replica.limitClaim(unknown);
+    store.replica.ownChain.limitClaim(unknown);
     await expect(put1(store, "no")).rejects.toMatchObject({ code: "unavailable" });
     clock.advance(OWN_CHAIN_CLAIM_MS_MAX / 2);
-    store.replica.limitClaim(unknown);
+    store.replica.ownChain.limitClaim(unknown);
     await expect(put1(store, "no")).rejects.toMatchObject({ code: "unavailable" });
     clock.advance(OWN_CHAIN_CLAIM_MS_MAX / 2);
     await put1(store, "yes");
@@ -510,7 +515,7 @@ describe("a restored backup", () => {
     const { store, clock } = await open();
     let steadyMs = 0;
     Object.assign(clock, { steadyMs: () => steadyMs });
-    store.replica.noteOwnSeqElsewhere(signerNamed("peer").publicKey, 2);
+    store.replica.ownChain.claim(signerNamed("peer").publicKey, 2);
     clock.advance(2 * OWN_CHAIN_CLAIM_MS_MAX);
     await expect(put1(store, "no")).rejects.toMatchObject({ code: "unavailable" });
     steadyMs += OWN_CHAIN_CLAIM_MS_MAX;
@@ -539,7 +544,7 @@ describe("a restored backup", () => {
     expect(store.replica.floating.count).toBe(0);
     await put1(store, "next");
     expect(store.log.forkCount()).toBe(0);
-    expect(store.replica.ownTip().seq).toBe(2);
+    expect(store.replica.ownChain.tip().seq).toBe(2);
   });
 
   it("merges both branches of its own fork, even if that arises during a write", async () => {
@@ -623,7 +628,7 @@ describe("a pipeline", () => {
   it("shares one flush, and stops at the first error", async () => {
     const { store, logDisk } = await open();
     const before = logDisk.flushes;
-    const { replies, error } = await store.pipeline([
+    const { replies, error } = await store.state!.pipeline([
       putCall("1"),
       putCall("2"),
       putCall("3", ["none"]),
@@ -642,7 +647,7 @@ describe("a pipeline", () => {
         yield putCall(String(count));
       }
     }
-    const { replies, error } = await store.pipeline(calls());
+    const { replies, error } = await store.state!.pipeline(calls());
     expect([replies.length, error?.code]).toEqual([PIPELINE_STEP_COUNT, "disk-full"]);
     expect(await valueOf(store)).toBe(replies.at(-1));
   });

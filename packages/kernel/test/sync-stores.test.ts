@@ -1,10 +1,22 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { kvstore, mapOf } from "@lattice/kvstore";
-import { utf8 } from "@lattice/model";
+import { HybridClock, systemClock, systemRandom, utf8 } from "@lattice/model";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { addKey, KeyKind } from "../../../test/harness/stores/add-key.ts";
 import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
-import { admit, idText, openStore, redateWrites, revoke, syncStores, type Store } from "../src/index.ts";
+import { uncheckedCalls } from "../../../test/harness/unchecked-calls.ts";
+import {
+  admit,
+  createGenesis,
+  idText,
+  loadIdentity,
+  openStore,
+  redateWrites,
+  revoke,
+  syncStores,
+  type Store,
+} from "../src/index.ts";
 
 let folder: string;
 beforeEach(() => {
@@ -13,6 +25,50 @@ beforeEach(() => {
 
 const open = (name: string, copyOf?: Store) =>
   openStore({ directory: join(folder, name), type: kvstore, copyOf });
+
+describe("the level and the schema", () => {
+  const versionsOf = ({ system }: Store) => [system.levelNow(), system.schemaNow()];
+
+  it("are the newest in a new store", async () => {
+    await using store = await open("laptop");
+    expect(versionsOf(store)).toEqual([4, kvstore.schema]);
+  });
+
+  it("stay in an old store, until a revocation raises the level", async () => {
+    const directory = join(folder, "laptop");
+    const signer = loadIdentity(join(directory, "identity.key"));
+    const hlc = new HybridClock(systemClock);
+    const genesis = createGenesis({ type: kvstore, signer, hlc, random: systemRandom });
+    await (await openStore({ directory, type: kvstore, genesis })).close();
+    await using laptop = await open("laptop");
+    expect(laptop.history.local.summary().count).toBe(1);
+
+    await using phone = await open("phone", laptop);
+    await admit(laptop, phone.author);
+    await syncStores(laptop, phone);
+    expect(versionsOf(phone)).toEqual([0, 1]);
+    await revoke(laptop, phone.author);
+    expect(versionsOf(laptop)).toEqual([4, 1]);
+    expect(laptop.roster.can(phone.author, "read")).toBe(false);
+  });
+});
+
+describe("a revocation", () => {
+  it.each(["UNSPECIFIED", "RECOVERY", "INVITE"] as const)(
+    "also ends a key of the kind %s that the author has added to itself",
+    async (kind) => {
+      await using laptop = await open("laptop");
+      await using phone = await open("phone", laptop);
+      await admit(laptop, phone.author);
+      await syncStores(laptop, phone);
+      const key = await addKey(phone, KeyKind[kind]);
+      await syncStores(laptop, phone);
+      expect(laptop.roster.can(key, "write")).toBe(true);
+      await revoke(laptop, phone.author);
+      expect(laptop.roster.can(key, "read")).toBe(false);
+    },
+  );
+});
 
 describe("two copies of a store", () => {
   it("are equal after a sync, with the writes of both", async () => {
@@ -25,7 +81,7 @@ describe("two copies of a store", () => {
     await mapOf(phone.methods).set("to", "phone");
     await mapOf(laptop.methods).set("more", "of laptop");
     await syncStores(phone, laptop);
-    expect(phone.digest()).toEqual(laptop.digest());
+    expect(phone.state!.digest()).toEqual(laptop.state!.digest());
     expect(await mapOf(laptop.methods).get("to")).toBe("phone");
     expect(await mapOf(phone.methods).get("more")).toBe("of laptop");
   });
@@ -162,6 +218,12 @@ describe("a wrong argument", () => {
     const opening = openStore(options as never);
     await expect(opening).rejects.toMatchObject({ name: "LatticeError", code: "invalid-argument" });
     await expect(opening).rejects.toThrow(message);
+  });
+
+  it("no call takes an unknown option", async () => {
+    const store = await open("store");
+    const leading = { admit: [store, "x"], revoke: [store, "x"], syncStores: [store, store] };
+    expect(await uncheckedCalls({ openStore, admit, revoke, syncStores }, { leading })).toEqual([]);
   });
 
   it("openStore refuses a file as its directory", async () => {

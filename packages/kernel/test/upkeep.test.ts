@@ -28,6 +28,8 @@ import { PROJECT_COUNT_MAX } from "../src/base/limits.ts";
 type KvStore = Store<KvStoreClient>;
 
 /** Enough data for many steps, and too much to verify in memory. */
+/** The genesis, the raise of the level, and its fence. */
+const FIRST_COUNT = 3;
 const KEY_COUNT = 60;
 const VALUE = new Uint8Array(20_000);
 const HOUR_MS = 3_600_000;
@@ -71,14 +73,14 @@ function rebuildLive(
 function redatingHalfway(store: Store): RebuildOptions["onProgress"] {
   return ({ done }) => {
     if (done > KEY_COUNT / 2 && store.isOpen)
-      void store.redate({ after: hlcFromMs(START_MS + 1000), shift: hlcFromMs(HOUR_MS) });
+      void store.history.unsent.redate({ after: hlcFromMs(START_MS + 1000), shift: hlcFromMs(HOUR_MS) });
   };
 }
 
 describe("a verification", () => {
   it("describes the store at its start, although rows change after every step", async () => {
     const { store, directory } = await filled();
-    const digest = store.digest();
+    const digest = store.state!.digest();
     const writes: Promise<unknown>[] = [];
     const files = new Map<string, boolean>();
     const write = (): void => {
@@ -95,7 +97,7 @@ describe("a verification", () => {
     });
     await Promise.all(writes);
     expect(verification).toEqual({
-      intentionCount: KEY_COUNT + 1,
+      intentionCount: FIRST_COUNT + KEY_COUNT,
       stateDigest: digest,
       rebuiltDigest: digest,
       problems: [],
@@ -107,10 +109,10 @@ describe("a verification", () => {
 
   it("starts again if writes are redated", async () => {
     const { store } = await filled({ aheadMs: HOUR_MS });
-    const before = store.digest();
+    const before = store.state!.digest();
     const verification = await verifyStore(store, { onProgress: redatingHalfway(store) });
-    expect(store.digest()).not.toEqual(before);
-    expect(verification).toMatchObject({ rebuiltDigest: store.digest(), problems: [] });
+    expect(store.state!.digest()).not.toEqual(before);
+    expect(verification).toMatchObject({ rebuiltDigest: store.state!.digest(), problems: [] });
   });
 
   it("removes its file if it is cancelled", async () => {
@@ -134,11 +136,11 @@ describe("a rebuild of an open store", () => {
     };
     const rebuilt = await rebuildLive(store, { onProgress });
     expect((await Promise.all(writes)).length).toBeGreaterThan(10);
-    expect(rebuilt).toEqual({ intentionCount: 1 + KEY_COUNT + writes.length, lost: [] });
+    expect(rebuilt).toEqual({ intentionCount: FIRST_COUNT + KEY_COUNT + writes.length, lost: [] });
     expect(temporaryFiles(directory)).toEqual([]);
     const apply = vi.fn<typeof kvstore.apply>();
     await using again = await openStore({ directory, type: { ...kvstore, apply } });
-    expect(again.digest()).toEqual(store.digest());
+    expect(again.state!.digest()).toEqual(store.state!.digest());
     expect(apply).not.toHaveBeenCalled();
   });
 
@@ -175,9 +177,13 @@ it("opening after a crash removes temporary files, and leaves a long replay to t
   let nowMs = 0;
   const slow = Object.assign(new FakeClock(), { steadyMs: () => (nowMs += 200) });
   const again = await open(directory, slow);
-  expect([again.isRebuilding, again.system.name(), temporaryFiles(directory)]).toEqual([true, "last", []]);
-  await again.rebuilt();
-  expect(again.digest()).toEqual(store.digest());
+  expect([
+    again.gate.find("rebuilding") !== undefined,
+    again.system.name(),
+    temporaryFiles(directory),
+  ]).toEqual([true, "last", []]);
+  await again.state!.rebuilt();
+  expect(again.state!.digest()).toEqual(store.state!.digest());
 });
 
 it.each([true, false])(

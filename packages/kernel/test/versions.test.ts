@@ -66,7 +66,7 @@ describe("the level of a store", () => {
     const fenced = fence(STORE_LEVEL + 1, admitAlice);
     const bob = signerNamed("bob");
     made.ingest([admitAlice, ...fenced, world.admit(bob, Role.WRITER, fenced[1]!.intention)]);
-    expect(made.projection.paused).toMatch(/level 5, this node has 4\): update/);
+    expect(made.projection.paused).toBe("the store needs a newer Lattice: update this node");
     expect(made.system.roleNow(bob.publicKey)).toBe(Role.WRITER);
   });
 
@@ -129,7 +129,7 @@ describe("a schema raise that arrives after later writes", () => {
     const events = store.methods.watch({ key: utf8("k") })[Symbol.asyncIterator]();
     expect((await events.next()).value).toMatchObject({ kind: 3 });
     const ingesting = store.ingest([raise]);
-    expect(store.isRebuilding).toBe(true);
+    expect(store.gate.find("rebuilding")).toBeDefined();
     expect(await read(store, "k")).toBe("2");
     await ingesting;
     const told = [(await events.next()).value, (await events.next()).value];
@@ -195,7 +195,7 @@ describe("a store that waits for newer software", () => {
     const events = store.methods.watch({ key: utf8("k") })[Symbol.asyncIterator]();
     await events.next();
     await events.next();
-    const raise = world.forge(owner, store.log.get(store.replica.ownTip().id)!.intention, {
+    const raise = world.forge(owner, store.log.get(store.replica.ownChain.tip().id)!.intention, {
       ops: setSchemaOps(2),
       timestamp: (store.replica.log.head.maxTimestamp + 1n) as Hlc,
     });
@@ -242,16 +242,16 @@ describe("a state that was written by other code", () => {
     const { store, log, state } = await open();
     await store.catchUp();
     for (let n = 0; n < 50; n++) await write(store, `k${n}`, `${n}`);
-    const before = toHex(store.digest());
+    const before = toHex(store.state!.digest());
     const updated = await open({ type: changed, log, state });
-    expect(updated.store.isRebuilding).toBe(true);
+    expect(updated.store.gate.find("rebuilding")).toBeDefined();
     updated.store.rebuildInBackground();
     expect(await read(updated.store, "k7")).toBe("77");
     const scratch = world.replica({ log, type: changed });
-    expect(toHex(updated.store.digest())).toBe(toHex(scratch.projection.digest()));
+    expect(toHex(updated.store.state!.digest())).toBe(toHex(scratch.projection.digest()));
     const back = await open({ log, state });
     expect(await read(back.store, "k7")).toBe("7");
-    expect(toHex(back.store.digest())).toBe(before);
+    expect(toHex(back.store.state!.digest())).toBe(before);
   });
 
   it("is rebuilt completely if a crash interrupts the rebuild at any point", async () => {

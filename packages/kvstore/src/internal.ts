@@ -1,6 +1,7 @@
 /** The registers, for `core:rows`, and the name of the type, for pages. This entry is not published and promises nothing. */
 export { HEAD_COUNT_MAX } from "./limits.ts";
 export { decodeRow, encodeRow, type Head, type Row } from "./registers/head.ts";
+export { moveRegister, type MovedWrite } from "./move/move-register.ts";
 export { obsoleteRegisterRows } from "./registers/obsolete-rows.ts";
 export {
   rangeRegisters,

@@ -29,13 +29,15 @@ import { KVSTORE_TYPE } from "./type-name.ts";
 /** Release 0.1 knows only schema 1, and would take a file for an empty value. */
 const FILES_SCHEMA = 2;
 
-// Most pages never import or revert. So that code is loaded on first use.
+// Most pages never import, revert or move. So that code is loaded on first use.
 const importCompare = retryableImport(() => import("./past/compare.ts"));
 const importRevert = retryableImport(() => import("./past/revert-keys.ts"));
+const importMove = retryableImport(() => import("./move/move-keys.ts"));
 
 export const kvstore = defineStore({
   type: KVSTORE_TYPE,
   schema: FILES_SCHEMA,
+  // The id of a derived child follows from this, so it must stay. Other new stores start at the newest schema.
   firstSchema: 1,
   schemaOf: (op) => (namesFile(op) ? FILES_SCHEMA : 1),
   service: KvStoreClient,
@@ -50,6 +52,7 @@ export const kvstore = defineStore({
   },
   replaceIds,
   recreate,
+  loadMove: async () => (await importMove()).moveKeys,
   apply: applyOp,
   applyCut: applyCutOp,
   undo: undoOp,

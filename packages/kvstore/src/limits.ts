@@ -1,5 +1,5 @@
 /** Limits of core:kvstore, in bytes unless the name says otherwise. */
-import { OPS_BYTES_MAX } from "@lattice/model";
+import { OPS_BYTES_MAX } from "@lattice/model/internal/limits";
 
 export const KEY_BYTES_MAX = 4096;
 export const VALUE_BYTES_MAX = 512 << 10;

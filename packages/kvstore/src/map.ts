@@ -2,6 +2,7 @@
  * A key-value store of text and JSON, for programs. It needs only the typed methods of the store, so it works
  * in process, on a node, over a socket and in browsers.
  */
+import { checkCalls, type CallRules } from "@lattice/model/check-arguments";
 import { LatticeError } from "@lattice/model/errors";
 import type { Live } from "@lattice/store/live";
 import type { CallOptions, Methods } from "@lattice/store/methods";
@@ -53,10 +54,33 @@ export function mapOf(methods: Methods<KvStoreClient>): KvMap {
   );
 }
 
+const KEY = "the key: string";
+
+const MAP_RULES: CallRules<KvMap> = {
+  rejecting: {
+    set: [KEY, "the value: any?", { signal: "signal?", stale: "boolean?" }],
+    get: [KEY, { signal: "signal?", stale: "boolean?" }],
+    getJson: [KEY, { signal: "signal?", stale: "boolean?" }],
+    getBytes: [KEY, { signal: "signal?", stale: "boolean?" }],
+    has: [KEY, { signal: "signal?", stale: "boolean?" }],
+    delete: [KEY, { signal: "signal?", stale: "boolean?" }],
+  },
+  throwing: {
+    entries: [{ prefix: "string?", signal: "signal?" }],
+    watch: [{ prefix: "string?", signal: "signal?" }],
+    conflicts: [{ prefix: "string?", signal: "signal?" }],
+    live: [{ prefix: "string?" }],
+  },
+};
+
 /** Use `mapOf` to get one. */
 export class KvMap {
   readonly #methods: Methods<KvStoreClient>;
   readonly #lives = new Set<LiveMap>();
+
+  static {
+    checkCalls("", this.prototype, MAP_RULES);
+  }
 
   constructor(methods: Methods<KvStoreClient>) {
     this.#methods = methods;

@@ -49,7 +49,7 @@ describe("a file as a value", () => {
     expect(referred(d)).toEqual(["k:1"]);
   });
 
-  it("alone needs schema 2, so that new stores stay open to release 0.1", () => {
+  it("alone needs schema 2, so that a store takes other writes before its migration", () => {
     const write = { key, value: new Uint8Array(), supersedes: [] };
     expect(kvstore.firstSchema).toBe(1);
     expect(kvstore.schemaOf!({ writes: [write] })).toBe(1);

@@ -42,7 +42,7 @@ describe("a live map", () => {
     expect(live.getSnapshot()).toEqual({ value: new Map(), isReady: false, error: undefined });
     expect(await live.ready()).toEqual(new Map([["a/1", "one"]]));
     expect(map.live({ prefix: "a/" })).toBe(live);
-    expect(() => map.live({ prefix: 1 as never })).toThrow("the prefix must be a string");
+    expect(() => map.live({ prefix: 1 as never })).toThrow("live: prefix must be a string");
   });
 
   it("calls once for each write, also for one that needs several messages", async () => {
@@ -74,11 +74,12 @@ describe("a live map", () => {
   it("rolls back a write that fails", async () => {
     const alice = replica("alice");
     await put(alice, "k", "kept");
-    const map = mapOf(alice.methods);
+    const refuse = () => Promise.reject(new LatticeError("permission-denied", "readers cannot write"));
+    const map = mapOf({ ...alice.methods, put: refuse });
     const { now } = await follow(map.live());
-    const written = map.set("k", "x".repeat(600_000));
-    expect(now()["k"]).toHaveLength(600_000);
-    await expect(written).rejects.toMatchObject({ code: "too-large" });
+    const written = map.set("k", "new");
+    expect(now()).toEqual({ k: "new" });
+    await expect(written).rejects.toMatchObject({ code: "permission-denied" });
     expect(now()).toEqual({ k: "kept" });
   });
 

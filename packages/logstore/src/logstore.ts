@@ -18,6 +18,7 @@ const RULE_SCHEMA = 2;
 export const logstore = defineStore({
   type: "core:logstore",
   schema: RULE_SCHEMA,
+  // The id of a derived child follows from this, so it must stay. Other new stores start at the newest schema.
   firstSchema: 1,
   schemaOf: (op) => (op.keep === undefined ? 1 : RULE_SCHEMA),
   service: LogStoreClient,

@@ -15,6 +15,7 @@ import { hideTokens } from "./text/hide-tokens.ts";
 export type { AdviceKind };
 export type { ProblemCode, ProblemData } from "./reasons/problem-data.ts";
 export * from "./reasons/reason.ts";
+export { assertStackFor, isStackOverflow } from "./platform/stack.ts";
 
 /**
  * All codes of a `LatticeError`. Each interface (gRPC, HTTP, command line) maps every code in a complete

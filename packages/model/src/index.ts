@@ -1,9 +1,17 @@
 import "./need-node.ts";
 export { assert, defined, InvariantError } from "./assert.ts";
 export { BoundedCache } from "./collections/bounded-cache.ts";
-export { Broadcast, type BroadcastOptions } from "./collections/broadcast.ts";
+export { Broadcast } from "./collections/broadcast.ts";
 export * from "./bytes.ts";
-export { checkOptions, kindOf } from "./check-options.ts";
+export {
+  checkArguments,
+  checkCalls,
+  checkOptions,
+  kindOf,
+  unknownName,
+  type CallRules,
+  type OptionRules,
+} from "./check-arguments.ts";
 export { signConnection, verifyConnection } from "./connection-signature.ts";
 export { counted } from "./text/counted.ts";
 export { didYouMean, nearest } from "./text/did-you-mean.ts";
@@ -28,7 +36,7 @@ export { sizeText } from "./text/size-text.ts";
 export * from "./store-id.ts";
 export { systemClock, systemRandom } from "./system-ports.ts";
 export { isOutOfRoom, systemErrorName } from "./system-error.ts";
-export { decodeText, decodeTextParts, isText } from "./text/text-input.ts";
+export { decodeText, decodeTextParts, isText, MarkingDecoder } from "./text/text-input.ts";
 export { TransientMap } from "./collections/transient-map.ts";
 export type * from "./verdict.ts";
 export { versioned } from "./collections/versioned.ts";

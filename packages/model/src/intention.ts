@@ -22,7 +22,7 @@ import { sha256, type Hash } from "./hash.ts";
 import type { Hlc } from "./hlc.ts";
 import { PUBKEY_BYTES, type PubKey } from "./keys.ts";
 import { CONDITION_COUNT_MAX, OPS_BYTES_MAX } from "./limits.ts";
-import { readU32le, readU64le, writeU32le, writeU64le } from "./little-endian.ts";
+import { readU32le, readU64le, writeU32le, writeU64le } from "./platform/little-endian.ts";
 import { STORE_ID_BYTES, ZERO_STORE_ID, type StoreId } from "./store-id.ts";
 
 /** 40 bytes: HLC (big-endian) ‖ hash. */

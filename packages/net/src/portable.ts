@@ -4,6 +4,7 @@ export {
   covers,
   formatEndpoint,
   groupedByHost,
+  isLoopback,
   parseAddresses,
   parseAnnounced,
   parseEndpoint,
@@ -32,6 +33,5 @@ export {
   UnreachableError,
   type DialAttempt,
   type DialFailure,
-  isUnknownProtocol,
   unknownProtocol,
 } from "./unreachable-error.ts";

@@ -55,6 +55,11 @@ export interface Libp2pTransportOptions {
   readonly portMapping?: boolean;
   /** Called after the first attempt, and whenever the outcome changes. */
   readonly onPortMapping?: (outcome: PortMappingOutcome) => void;
+  /**
+   * QUIC dials from sockets that are bound on all addresses. Without it, the node dials the same port by TCP, and still accepts both.
+   * Default: true, unless the node listens only on the loopback.
+   */
+  readonly dialsQuic?: boolean;
   /** Called during the start if QUIC's native library does not load or start. The node then uses only TCP. */
   readonly onWithoutQuic?: () => void;
   /** Default: 300. */

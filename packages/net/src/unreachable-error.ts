@@ -50,11 +50,7 @@ export class UnreachableError extends LatticeError {
   }
 }
 
-/** The error of a reachable peer that lacks the protocol, as an older release may. */
+/** The error of a reachable peer that lacks the protocol. */
 export function unknownProtocol(protocol: string): LatticeError {
-  return new LatticeError("unavailable", `the peer does not speak ${protocol}`, { details: { protocol } });
-}
-
-export function isUnknownProtocol(error: unknown): boolean {
-  return LatticeError.from(error).details["protocol"] !== undefined;
+  return new LatticeError("unavailable", `the peer does not speak ${protocol}`);
 }

@@ -122,7 +122,7 @@ let seedCount = 0;
 
 async function openTransport(): Promise<Transport> {
   const seed = seedOf(9800 + seedCount++);
-  const transport = await openLibp2pTransport({ seed, listen: [{ host: "127.0.0.1" }] });
+  const transport = await openLibp2pTransport({ seed, listen: [{ host: "127.0.0.1" }], dialsQuic: true });
   onTestFinished(() => transport.close());
   return transport;
 }

@@ -12,7 +12,7 @@ let made = 4000;
 
 async function open(options: { dialTimeoutMs?: number } = {}): Promise<Transport> {
   const listen = [{ host: "127.0.0.1" }];
-  const transport = await openLibp2pTransport({ seed: seedOf(made++), listen, ...options });
+  const transport = await openLibp2pTransport({ seed: seedOf(made++), listen, dialsQuic: true, ...options });
   closers.push(async () => await transport.close());
   return transport;
 }

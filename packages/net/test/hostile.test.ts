@@ -27,7 +27,11 @@ const closers: (() => unknown)[] = [];
 let made = 2000;
 
 async function open(): Promise<Transport> {
-  const transport = await openLibp2pTransport({ seed: seedOf(made++), listen: [{ host: "127.0.0.1" }] });
+  const transport = await openLibp2pTransport({
+    seed: seedOf(made++),
+    listen: [{ host: "127.0.0.1" }],
+    dialsQuic: true,
+  });
   closers.push(async () => await transport.close());
   return transport;
 }

@@ -9,7 +9,11 @@ const opened: Transport[] = [];
 let made = 3000;
 
 async function open(): Promise<Transport> {
-  const transport = await openLibp2pTransport({ seed: seedOf(made++), listen: [{ host: "127.0.0.1" }] });
+  const transport = await openLibp2pTransport({
+    seed: seedOf(made++),
+    listen: [{ host: "127.0.0.1" }],
+    dialsQuic: true,
+  });
   opened.push(transport);
   return transport;
 }

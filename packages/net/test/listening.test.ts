@@ -13,7 +13,7 @@ const opened: Transport[] = [];
 let made = 1000;
 
 async function open(...listen: ListenAddress[]): Promise<Transport> {
-  const transport = await openLibp2pTransport({ seed: seedOf(made++), listen });
+  const transport = await openLibp2pTransport({ seed: seedOf(made++), listen, dialsQuic: true });
   opened.push(transport);
   return transport;
 }
@@ -97,6 +97,16 @@ describe("a transport", () => {
     const tcpOnly = listener.addresses().filter((address) => address.includes("/tcp/"));
     const addresses = [...tcpOnly, "/ip4/127.0.0.1/udp/9/quic-v1"];
     expect((await connect(await open(), listener, addresses)).closed).toBe(false);
+  });
+
+  it("on the loopback dials an address of QUIC by TCP", async () => {
+    await using dialler = await openLibp2pTransport({
+      seed: seedOf(made++),
+      listen: [{ host: "localhost" }],
+    });
+    const listener = await open({ host: "127.0.0.1", port: await freePort("127.0.0.1") });
+    const [quic, tcp] = listener.addresses();
+    expect((await connect(dialler, listener, [quic!])).route).toMatchObject({ address: tcp });
   });
 
   it("closes even if a listener never reports that it has closed", async () => {

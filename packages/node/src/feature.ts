@@ -56,7 +56,7 @@ interface Handlers {
   /** The user has given the phrase for a removal, which begins after the handlers. */
   onPhraseUsed(root: Store, phrase: string): Work;
   /** This node has admitted a newcomer, which gets its answer after the handlers. */
-  onAdmitted(root: Store, newcomer: { peer: PubKey; level: number }): Work;
+  onAdmitted(root: Store): Work;
   /** All writes of an export are in the store. The import ends after the handlers. */
   onImported(store: Store): Work;
   /** A member turns out not to have a store. */

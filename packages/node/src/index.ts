@@ -1,7 +1,8 @@
 /** The entry of the package. `NodeCore` is the node that a page runs, and `Node` adds what only a machine needs. */
 export * from "#on-disk";
 export type { Account } from "./features/membership/account/account.ts";
-export type { AccountStatus, AccountTeam } from "./features/membership/account/account-status.ts";
+export type { AccountStatus } from "./features/membership/account/account-status.ts";
+export { dataChildName } from "./stores/children/data-child-name.ts";
 export { LinkReminders } from "./features/membership/account/link-reminders.ts";
 export type { RemovalRequest } from "./features/membership/account/removal/removal-plan.ts";
 export type { TeamFailure } from "./features/membership/account/teams/team-joiner.ts";
@@ -10,32 +11,31 @@ export type { Waited } from "./features/copies/custody/copy-wait.ts";
 export type { CustodyReport, PartReport } from "./features/copies/custody/custody.ts";
 export { hasAllWrites, type Standing } from "./features/copies/custody/standing.ts";
 export type { OpenPart } from "./features/copies/custody/family.ts";
-export { risksText, riskText, type Risk } from "./features/copies/custody/risk.ts";
+export { risksText, riskText } from "./features/copies/custody/risk.ts";
 export type { ExportedPart } from "./features/history/backup/exporter.ts";
 export { TeamCopier } from "./features/history/copy/team-copier.ts";
 export type { NodeEvent, NodeEventKind } from "./events.ts";
 export { FILE_PREFIX_BYTES, filePrefix, filePrefixes } from "./features/history/backup/file-prefixes.ts";
-export type {
-  NodeFigures,
-  OpenStoreFigures,
-  PeerFigures,
-  StoreFigures,
-} from "./features/health/diagnosis/figures.ts";
-export { Inventory, INVENTORY_TABLES, type StoreRow } from "./stores/inventory.ts";
+export type { NodeFigures, OpenStoreFigures, PeerFigures } from "./features/health/diagnosis/figures.ts";
+export {
+  Inventory,
+  INVENTORY_TABLES,
+  type SecretName,
+  type Secrets,
+  type StoreRow,
+} from "./stores/inventory.ts";
 export {
   genesisOfInvite,
   knowsInvite,
   whyInviteAdmitsNobody,
 } from "./features/membership/joining/invite-uses.ts";
-export type { MadeInvite, NewInvite } from "./features/membership/people/invite-types.ts";
+export type { MadeInvite } from "./features/membership/people/invite-types.ts";
 export { FetchProgress } from "./features/membership/joining/fetch-progress.ts";
 export type { JoinStep } from "./features/membership/joining/joining.ts";
 export type { KeeperChoice } from "./features/secrecy/keepers/ask-keeper.ts";
 export { loadPushClient } from "#push-client";
 export type { KeeperStatus } from "./features/secrecy/keepers/keeper-status.ts";
-export type { ChildChoice, Closure } from "./features/membership/lifecycle/lifecycle.ts";
-export type { Kept } from "./features/membership/members/keep-writes.ts";
-export type { CutPreview, StoreCut } from "./features/membership/members/preview/preview-cut.ts";
+export type { StoreCut } from "./features/membership/members/preview/preview-cut.ts";
 export { RoleChanges, stayedWithoutOwnKeys } from "./features/membership/members/role-changes.ts";
 export type { NodeFeature } from "./feature.ts";
 export { loadRoleChanges } from "#role-changes";
@@ -43,17 +43,19 @@ export { loadCircleCalls } from "#circle-calls";
 export type { CircleCalls } from "./features/secrecy/circles/circle-calls.ts";
 export { hasCircles, loadedCirclesOf, usedCirclesOf } from "@lattice/keyring";
 export { InviteWithdrawal } from "./features/membership/members/uninvite.ts";
-export type { RoleOutcome, RoleRequest } from "./features/membership/members/role-steps.ts";
+export {
+  roleOfPerson,
+  type RoleOutcome,
+  type RoleRequest,
+} from "./features/membership/members/role-steps.ts";
 export { hasGoneAlone, returningKeyOf } from "./features/membership/people/has-gone-alone.ts";
 export { isForDevice } from "./features/membership/people/key-invites.ts";
+export { moveNoteIn } from "./features/history/copy/move-notes.ts";
 export { Node } from "./node.ts";
 export { NodeCore } from "./node-core.ts";
 export type { NodeOptions, NodeParts } from "./node-parts.ts";
-export type { PeerSync, PeerVerdict } from "./sessions/peer-sync.ts";
-export type { StoreHoldings } from "./features/copies/receipts/holdings.ts";
-export type { LifecycleStatus } from "./stores/child-stores.ts";
+export type { LifecycleStatus } from "./stores/children/child-stores.ts";
 export { renameStore } from "./stores/store-name.ts";
 export type { Entry } from "./stores/store-catalog.ts";
 export type { MemberReadiness, Upgrade } from "./features/health/upgrade/upgrade.ts";
-export { conditionOf, type InviteCondition } from "./stores/invite-condition.ts";
-export type { UpkeepTask } from "./stores/maintenance-tasks.ts";
+export { conditionOf } from "./stores/invite-condition.ts";

@@ -6,19 +6,23 @@ export { RoleChanges, type RoleChangesOptions } from "./features/membership/memb
 export type { RoleRequest } from "./features/membership/members/role-steps.ts";
 export { actorOf, keyActor, ownActor } from "./features/membership/people/actor.ts";
 export { boxTag } from "./features/membership/people/boxes.ts";
-export { admission, foundWithPhrase, type Newcomer } from "./features/membership/people/enrolment.ts";
+export { admission, recoveryAdmission, type Newcomer } from "./features/membership/people/enrolment.ts";
 export { chainEndOf, signChain, systemStep, type Step } from "./features/membership/people/key-chain.ts";
 export { closingsOf, closingSteps } from "./features/membership/people/closings.ts";
 export { dueInvites } from "./features/membership/people/due-invites.ts";
-export { expiredInvites, inviteStep } from "./features/membership/people/key-invites.ts";
-export { keysOfPhrase, newPhrase, openBox, seedInBox } from "./features/membership/people/phrase/phrase.ts";
 export {
-  enrolByInvite,
+  keysOfPhrase,
+  newPhrase,
+  newRecoveryKey,
+  openBox,
+  seedInBox,
+} from "./features/membership/people/phrase/phrase.ts";
+export {
   enrolByRecoveryKey,
   enrolByTicket,
   type Offer,
 } from "./features/membership/joining/sign-enrolment.ts";
-export { strangeKeys } from "./features/membership/people/strange-keys.ts";
+export { strangeKeys } from "./features/membership/people/migration/strange-keys.ts";
 export { REVOCATION_WAIT_MS } from "./limits.ts";
 export { AccountNotes } from "./features/membership/account/account-notes.ts";
 export { sealFormerPhrase } from "./features/membership/account/move/former-phrases.ts";

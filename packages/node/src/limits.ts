@@ -41,6 +41,17 @@ export const LIMITED_PEERS_MAX = 4096;
 /** How many lost sessions `store sync` tolerates, and how long it waits for a silent peer. */
 export const SYNC_ATTEMPTS_MAX = 5;
 export const SYNC_WAIT_MS = MINUTE_MS;
+/** How long the sync before a first call takes at most, and how long the one at a close goes on without progress. */
+export const BRIEF_SYNC_MS = 5_000;
+export const BRIEF_PROGRESS_MS = 250;
+/** How long both wait for a silent peer. */
+export const BRIEF_DIAL_MS = 2_000;
+/** If a peer refuses the connection, they wait this long for the local network to offer another address. */
+export const NEW_ROUTE_WAIT_MS = 250;
+/** A node that has run for this long has synced by itself, so its first call of a store does not wait. */
+export const FIRST_SYNC_DUE_MS = 30_000;
+/** After a dial has got no answer in `BRIEF_DIAL_MS`, those syncs wait for no other dial of that peer for this long. */
+export const SILENT_PEER_MS = MINUTE_MS;
 export const NODE_NAME_CHARS_MAX = 64;
 /** Events that are queued for a slow listener. */
 export const EVENTS_PENDING_MAX = 256;
@@ -97,7 +108,7 @@ export const IMPORT_STEP_COUNT = 100;
 export const IMPORT_STEP_BYTES = 16 << 10;
 /** How long the switch to an imported snapshot waits for its next part. */
 export const IMPORT_PART_WAIT_MS = MINUTE_MS;
-/** How long `store leave` waits for a member to confirm it. */
+/** How long `team leave` waits for a member to confirm it. */
 export const LEAVE_WAIT_MS = 10_000;
 /** How often in a row it syncs with a member that answers, but does not confirm it. */
 export const LEAVE_SYNCS_MAX = 3;
@@ -185,8 +196,6 @@ export const KEEPER_WAIT_MS = 5_000;
 
 /** The port of a keeper whose address names none. */
 export const KEEPER_PORT = 7420;
-/** An admin that is online withdraws an expired invite well before this. */
-export const EXPIRED_INVITE_WARNING_MS = HOUR_MS;
 
 /** How long the data of a team and the private tables of an account keep their writes. */
 export const TEAM_WINDOW_MS = 30 * DAY_MS;

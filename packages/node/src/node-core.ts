@@ -8,6 +8,7 @@ import {
   withTimeout,
   type PubKey,
   type Reason,
+  type StoreId,
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Files, StoreFiles } from "@lattice/files";
@@ -19,6 +20,7 @@ import { genesisOfInvite } from "./features/membership/joining/invite-uses.ts";
 import type { Custody } from "./features/copies/custody/custody.ts";
 import { familyOf, type Family } from "./features/copies/custody/family.ts";
 import type { Risk } from "./features/copies/custody/risk.ts";
+import type { MissingFiles } from "./features/copies/custody/sync-files.ts";
 import type { FetchModes } from "./features/copies/files/fetch-modes.ts";
 import { filesToWrite } from "./features/copies/files/files-feature.ts";
 import type { NodeEvents } from "./events.ts";
@@ -35,11 +37,16 @@ import type { People } from "./features/membership/people/people.ts";
 import type { Holdings } from "./features/copies/receipts/holdings.ts";
 import type { Pruning } from "./features/history/pruning/pruning.ts";
 import type { Entry } from "./stores/store-catalog.ts";
-import { dataChildOf, hasNoData } from "./features/membership/account/data-store.ts";
+import {
+  dataChildOf,
+  hasDataChild,
+  hasNoData,
+  teamOfData,
+} from "./features/membership/account/data-store.ts";
 import { NameClashes } from "./stores/name-clashes.ts";
 import { KEEPER_WAIT_MS } from "./limits.ts";
 import type { NewStore } from "./stores/new-store.ts";
-import type { Upgrade, UpgradeLimit } from "./features/health/upgrade/upgrade.ts";
+import type { Upgrade } from "./features/health/upgrade/upgrade.ts";
 import { assembleNode, type NodeOptions, type NodeParts } from "./node-parts.ts";
 
 /** Use `NodeCore.start` to create one. A page loads this class at once, so code that it does not need belongs to `Node`. */
@@ -150,6 +157,24 @@ export class NodeCore implements AsyncDisposable {
     return this.#parts.startup.whenFamilyOpen(text);
   }
 
+  /** What a call of a store waits for; see `BriefSyncs.first`. A page stays open, so it waits only for a copy that is a part. */
+  firstSync(store: Store): Promise<void> | undefined {
+    return this.#parts.partialJoins.whenWhole(store);
+  }
+
+  /** Whether a program's run has reached none of the peers of a root. A page stays open, and hears of what it has missed later. */
+  hasMissedPeers(_root: Store): boolean {
+    return false;
+  }
+
+  /** What the closing of a handle waits for; see `BriefSyncs.handOn`. A page waits for nothing. */
+  async handOn(_top: Store, _signal: AbortSignal): Promise<void> {}
+
+  /** See the function `syncFiles`. A page fetches a file only when it is read, and sends its own in the background. */
+  async syncFiles(_top: Store, _signal: AbortSignal): Promise<MissingFiles[]> {
+    return [];
+  }
+
   get self(): PubKey {
     return this.#parts.self;
   }
@@ -157,6 +182,11 @@ export class NodeCore implements AsyncDisposable {
   /** The time of this node's clock. */
   get nowMs(): number {
     return this.#parts.clock.now();
+  }
+
+  /** Runs a callback later, by this node's clock. Returns a function that cancels the call. */
+  after(ms: number, callback: () => void): () => void {
+    return this.#parts.clock.after(ms, callback);
   }
 
   get name(): string {
@@ -229,6 +259,18 @@ export class NodeCore implements AsyncDisposable {
   /** The child that holds the data of a team, if the entry is the root of one. */
   dataChildOf(root: Entry): Entry | undefined {
     return dataChildOf(this.#parts.catalog, root);
+  }
+
+  /** The root of a team, if the id is that of its data child. */
+  teamOfData(id: Uint8Array): Entry | undefined {
+    const { catalog } = this.#parts;
+    const entry = catalog.get(id as StoreId);
+    return entry && teamOfData(catalog, entry);
+  }
+
+  /** Whether the entry is a root that keeps its data in a child, even if this node lacks that child. */
+  hasDataChild(root: Entry): boolean {
+    return hasDataChild(this.#parts.catalog, root);
   }
 
   /** Whether the store is open, and nobody has written data into it. */
@@ -322,7 +364,14 @@ export class NodeCore implements AsyncDisposable {
         "failed-precondition",
         reason`an account has one person: ${advice("link-device", "link a device")}, or invite to a team`,
       );
+    await this.migrate(store);
     return await this.#parts.admissions.invite(store, invite);
+  }
+
+  /** Must be called before a request that needs the newest level, because a migration may still wait for a sync. */
+  migrate(store: Store, { isDryRun = false } = {}): Promise<void> {
+    const { migration, catalog } = this.#parts;
+    return migration.now(catalog.openRootOf(store), isDryRun ? "automatic-write" : "system-write");
   }
 
   /** Returns a text with which members can `join` again after a lost disk. It grants nothing. */
@@ -401,17 +450,18 @@ export class NodeCore implements AsyncDisposable {
   }
 
   /** Returns the files of a store for an upload. Refuses at once if the write that follows it would be refused. */
-  filesToWrite(store: Store): Promise<StoreFiles> {
-    const { files, upgrades } = this.#parts;
-    return filesToWrite(store, { files, upgrades });
+  async filesToWrite(store: Store): Promise<StoreFiles> {
+    await this.#parts.migration.now(store, "system-write");
+    return await filesToWrite(store, this.#parts.files);
   }
 
   /**
-   * Raises the schema and level of the store to what this software supports. This cannot be undone. Throws if
+   * Raises the schema of the store to that of its type on this node. This cannot be undone. Throws if
    * this node may not do it.
    */
-  upgrade(store: Store, limit?: UpgradeLimit): Promise<Upgrade> {
-    return this.#parts.upgrades.apply(store, limit);
+  async upgrade(store: Store): Promise<Upgrade> {
+    await this.migrate(store);
+    return await this.#parts.upgrades.apply(store);
   }
 
   /** See `Repairs.whenSwitched`. */
@@ -461,6 +511,11 @@ export class NodeCore implements AsyncDisposable {
   /** The part of `warnings` that concerns one store, without its name. */
   warningsOf(entry: Entry): Reason[] {
     return entryWarnings(entry, { features: this.#parts.features });
+  }
+
+  /** What the migration of a store has left for its admin to do. */
+  migrationWarnings(store: Store): Reason[] {
+    return this.#parts.migration.findings(store);
   }
 
   /** Why writes to a store do not reach others, or those of others do not show here; one line each. */

@@ -1,5 +1,6 @@
 /** A node outside a page. It adds backups, copies, repairs, diagnosis and relaying to the core. Service. The runtime and the API use it. */
 import { equalBytes, type PubKey, type Reason } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
 import {
   verifyStore,
   type RebuiltLog,
@@ -8,18 +9,23 @@ import {
   type Verification,
 } from "@lattice/kernel";
 import type { Receipt } from "@lattice/sync";
-import { versionOf } from "./compat/old-releases.ts";
 import { Exporter } from "./features/history/backup/exporter.ts";
 import { Importer } from "./features/history/backup/importer.ts";
 import { copyStore, type Copy, type CopyRequest } from "./features/history/copy/copy-store.ts";
+import { BriefSyncs } from "./features/copies/custody/brief-syncs.ts";
+import { catchUp } from "./features/copies/custody/catch-up.ts";
+import { syncFiles, untakenFiles, type MissingFiles } from "./features/copies/custody/sync-files.ts";
 import { syncWithAppeals } from "./features/copies/custody/sync-with-appeals.ts";
+import { untakenWrites, type Untaken } from "./features/copies/custody/untaken-writes.ts";
 import { Diagnosis } from "./features/health/diagnosis/diagnosis.ts";
 import { nodeFigures, type NodeFigures } from "./features/health/diagnosis/figures.ts";
 import { nodeWarnings } from "./features/health/diagnosis/warnings.ts";
+import { DataMover } from "./features/membership/account/data-move/data-mover.ts";
 import { RoleChanges } from "./features/membership/members/role-changes.ts";
 import { Restores } from "./features/history/recovery/restores.ts";
 import type { Returns } from "./features/history/recovery/returns.ts";
-import type { Upgrade, UpgradeLimit } from "./features/health/upgrade/upgrade.ts";
+import type { Upgrade } from "./features/health/upgrade/upgrade.ts";
+import { CONFIRM_MS } from "./limits.ts";
 import { NodeCore } from "./node-core.ts";
 import type { NodeOptions, NodeParts } from "./node-parts.ts";
 import { ReachServer } from "./reach/reach-server.ts";
@@ -31,6 +37,8 @@ import type { UpkeepTask } from "./stores/maintenance-tasks.ts";
 export class Node extends NodeCore {
   readonly #parts: NodeParts;
   readonly #server: ReachServer;
+  readonly #briefSyncs: BriefSyncs;
+  readonly #dataMover: DataMover;
   /** Explains why sync with a member fails. */
   readonly diagnosis: Diagnosis;
   /** Pauses writes after a lost disk. */
@@ -45,10 +53,23 @@ export class Node extends NodeCore {
     this.#parts = parts;
     const { signer, clock, transport, features, inventory, catalog, clocks, repairs, stores } = parts;
     const { adoption, membership, listings, connector, reach, clockWarnings, receipts, holdings } = parts;
-    const { files, rebuilds, returns, departures, pruning, peerStates } = parts;
+    const { files, rebuilds, returns, departures, pruning, peerStates, partialJoins } = parts;
     const memberPorts = { clock, catalog, connector, membership, receipts };
 
     this.#server = new ReachServer({ reach });
+    this.#briefSyncs = new BriefSyncs({
+      ...memberPorts,
+      partialJoins,
+      adoption,
+      pruning,
+      holdings,
+      files,
+      fetchModes: parts.fetchModes,
+      totals: parts.totals,
+      startup: parts.startup,
+      dialler: reach.dialler,
+      logged: parts.logged,
+    });
     const restores = new Restores({ ...memberPorts, stores, returns, features });
     this.diagnosis = new Diagnosis({
       ...memberPorts,
@@ -66,6 +87,7 @@ export class Node extends NodeCore {
       catalog,
       inventory,
       holdings,
+      partialJoins,
       files,
       signer,
       clock,
@@ -90,7 +112,9 @@ export class Node extends NodeCore {
       connector,
       files,
     });
+    this.#dataMover = new DataMover({ catalog, files, partialJoins, pruning, logged: parts.logged });
     features.add(this.#server, restores, this.importer);
+    if (parts.keeping === undefined) features.add(this.#dataMover);
   }
 
   static override start(options: NodeOptions): Promise<Node> {
@@ -104,13 +128,8 @@ export class Node extends NodeCore {
 
   /** The version of a member's software, for people; empty if it is unknown. */
   softwareOf(member: PubKey): string {
-    if (equalBytes(member, this.self)) return this.#parts.options.version ?? "";
-    return versionOf(this.#parts.inventory.software(member));
-  }
-
-  /** Whether a member's software is known to be too old for revocations and archives. */
-  isOutdated(member: PubKey): boolean {
-    return this.#parts.upgrades.levelOf(member) === "waiting";
+    if (equalBytes(member, this.self)) return VERSION;
+    return this.#parts.inventory.software(member)?.version ?? "";
   }
 
   addressesOf(peer: PubKey): readonly string[] {
@@ -158,9 +177,73 @@ export class Node extends NodeCore {
     return Promise.all(synced.map((each) => peerStates.report(store, each)));
   }
 
+  /** Syncs the stores below one with the connected peers. */
+  async syncChildren(top: Store, signal: AbortSignal): Promise<void> {
+    await catchUp(top, { ...this.#parts, signal }, "family");
+  }
+
+  override syncFiles(top: Store, signal: AbortSignal): Promise<MissingFiles[]> {
+    return syncFiles(top, { ...this.#parts, signal });
+  }
+
+  override firstSync(store: Store): Promise<void> | undefined {
+    const synced = this.#parts.options.syncsBriefly === true ? this.#briefSyncs.first(store) : undefined;
+    // No call on a team's data may miss what its root still has to move there.
+    return synced?.then(() => this.#dataMover.whenMoved(store)) ?? this.#dataMover.whenMoved(store);
+  }
+
+  override hasMissedPeers(root: Store): boolean {
+    const { options, membership } = this.#parts;
+    return (
+      options.syncsBriefly === true &&
+      membership.peersOf(root).length > 0 &&
+      !this.#briefSyncs.hasReached(root)
+    );
+  }
+
+  override async handOn(top: Store, signal: AbortSignal): Promise<void> {
+    if (this.#parts.options.syncsBriefly === true) await this.#briefSyncs.handOn(top, signal);
+  }
+
+  /** Call this after a sync. It names the reached peers that have not taken the writes of a store, or of one below it. */
+  untakenWrites(top: Store, timeoutMs = CONFIRM_MS): Promise<Untaken[]> {
+    const { quotas } = this.#parts.encryption.keepers;
+    const refusalOf = (stores: readonly Store[], keeper: PubKey): Reason | undefined =>
+      stores
+        .filter((store) => quotas.of([store], keeper).some(({ isRefusing }) => isRefusing))
+        .flatMap((store) => quotas.warnings(store, keeper))[0];
+    return untakenWrites(top, { ...this.#parts, refusalOf }, timeoutMs);
+  }
+
+  /** While the condition holds, a closing sync ends after a few seconds even if it makes progress. */
+  hurryIf(condition: () => boolean): void {
+    this.#briefSyncs.hurryIf(condition);
+  }
+
+  /**
+   * Syncs all stores before a program ends, for as long as that makes progress. Resolves with the reasons why peers that it has
+   * reached lack writes or files. Never rejects.
+   */
+  async lastSync(): Promise<Reason[]> {
+    const tops = this.#parts.catalog.open().filter(({ parent }) => parent === undefined);
+    await this.#briefSyncs.last(tops);
+    try {
+      const open = tops.filter(({ isOpen }) => isOpen);
+      const untaken = await Promise.all(open.map((top) => this.untakenWrites(top, 0)));
+      const reached = open.filter((top) => this.#briefSyncs.hasReached(top));
+      const files = await Promise.all(reached.map((top) => untakenFiles(top, this.#parts)));
+      // A peer that is only slow gets the writes from another one that has them.
+      const writes = untaken.flat().filter(({ isCertain, isOnlyHere }) => isCertain || isOnlyHere);
+      return [...writes, ...files.flat()].map(({ text }) => text);
+    } catch (error) {
+      this.#parts.logged("check the last sync")(error);
+      return [];
+    }
+  }
+
   /** Returns what an upgrade of the store would raise, and which members would have to update first. */
-  planUpgrade(store: Store, limit?: UpgradeLimit): Upgrade {
-    return this.#parts.upgrades.plan(store, limit);
+  planUpgrade(store: Store): Upgrade {
+    return this.#parts.upgrades.plan(store);
   }
 
   async verify(store: Store, options: UpkeepOptions = {}): Promise<Verification & { peers: PeerVerdict[] }> {

@@ -364,7 +364,7 @@ describe("a peer", () => {
         genesisHash: end.store.genesisHash,
         fingerprint: new Uint8Array(40),
         frontierDigest: new Uint8Array(32),
-        level: 0,
+        level: 4,
         schema: 0,
       },
     });

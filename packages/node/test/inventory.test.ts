@@ -38,6 +38,11 @@ describe("an inventory", () => {
     expect(inventory.stores()).toMatchObject([{ type: "a:b", members: [], isRecovering: false }]);
   });
 
+  it.each(["import", "join"])("reads the stored mark of a copy that an unfinished %s has left", (partial) => {
+    const row = `{"genesis":"${hash}","type":"a:b","partial":"${partial}"}`;
+    expect(inventoryWith("stores", id, utf8(row)).stores()).toMatchObject([{ partial }]);
+  });
+
   it("loses the addresses of a peer whose row is damaged, and accepts new ones", async () => {
     const inventory = inventoryWith("peers", peer, Uint8Array.of(0xff));
     expect(inventory.addresses(peer)).toEqual([]);

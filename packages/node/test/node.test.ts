@@ -31,7 +31,7 @@ describe("two nodes", () => {
     expect(await get(hers, "b")).toBe("from bob");
     expect(await get(his, "a")).toBe("from alice");
     expect(await get(hers, "both")).toBe(await get(his, "both"));
-    expect(toHex(hers.digest())).toBe(toHex(his.digest()));
+    expect(toHex(hers.state!.digest())).toBe(toHex(his.state!.digest()));
   });
 
   it("send new writes immediately", async () => {
@@ -42,7 +42,7 @@ describe("two nodes", () => {
     const his = await share(alice, hers, bob);
     await put(hers, "k", "v");
     await mesh.until(async () => (await get(his, "k")) === "v");
-    expect(toHex(his.digest())).toBe(toHex(hers.digest()));
+    expect(toHex(his.state!.digest())).toBe(toHex(hers.state!.digest()));
   });
 
   it("share a child store, with the same roles as in its parent", async () => {
@@ -59,7 +59,7 @@ describe("two nodes", () => {
     await mesh.until(async () => (await get(bobs, "k")) === "v");
     await put(bobs, "k2", "from bob");
     await mesh.until(async () => (await get(child, "k2")) === "from bob");
-    expect(toHex(child.digest())).toBe(toHex(bobs.digest()));
+    expect(toHex(child.state!.digest())).toBe(toHex(bobs.state!.digest()));
   });
 });
 
@@ -113,7 +113,7 @@ describe("a third node", () => {
     await bob.sync(bobs);
     await put(bobs, "k", "v");
     await mesh.until(async () => (await get(carols, "k")) === "v");
-    expect(toHex(bobs.digest())).toBe(toHex(carols.digest()));
+    expect(toHex(bobs.state!.digest())).toBe(toHex(carols.state!.digest()));
   });
 });
 
@@ -167,6 +167,6 @@ describe("a node that restarts", () => {
     const again = await mesh.node("bob");
     const his = again.open("notes");
     await mesh.until(async () => (await get(his, "k")) === "v");
-    expect(toHex(his.digest())).toBe(toHex(hers.digest()));
+    expect(toHex(his.state!.digest())).toBe(toHex(hers.state!.digest()));
   });
 });

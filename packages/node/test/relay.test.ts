@@ -49,12 +49,11 @@ async function setUp() {
   return { clock, owner, store, fetch };
 }
 
-it("a relay serves strangers only with an open invite, and only towards an admin", async () => {
+it("a relay serves strangers only with an open invite", async () => {
   const { owner, store, fetch } = await setUp();
   const { secretHash } = await owner.invite(store, { role: Role.WRITER, expiresInMs: 0 });
   await expect(fetch("stranger", "owner")).rejects.toThrow("only for members");
   await expect(fetch("owner", "stranger")).rejects.toThrow("only for members");
-  await expect(fetch("stranger", "writer", secretHash)).rejects.toThrow("only for members");
   expect(await fetch("stranger", "owner", secretHash)).toBe(60);
   await store.submitSystem({ oneofKind: "uninvite", uninvite: { secretHash } });
   await expect(fetch("stranger", "owner", secretHash)).rejects.toThrow("only for members");

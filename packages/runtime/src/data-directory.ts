@@ -1,8 +1,8 @@
 /** The data directory of a node (see ARCHITECTURE.md). */
-import { existsSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { advice, LatticeError, reason, type Reason } from "@lattice/model";
-import { claimDirectory, type ClaimedDirectory } from "@lattice/storage";
+import type { Reason } from "@lattice/model";
+import { claimDirectory, refuseOthersDirectory, type ClaimedDirectory } from "@lattice/storage";
 import { system } from "@lattice/system";
 import { removePreview } from "./preview/preview-files.ts";
 
@@ -10,16 +10,19 @@ export function defaultDataDirectory(env: NodeJS.ProcessEnv = process.env): stri
   return env["LATTICE_DATA"] || join(system.dataHome(env), "lattice");
 }
 
-/** Files that a node creates at its first start. */
+/** The files of a node, beside its stores. */
 const CONTENTS = [
   "identity.key",
   "meta.db",
   "meta.db-lock",
   "meta.journal",
+  "account-phrase",
+  "account-move",
   "types.json",
   "lattice.token",
   "web-tls.pem",
   "web-devices.json",
+  "web-browsers.json",
 ];
 
 /** It has another name than the identity of a node, and marks the directory of a keeper. */
@@ -39,6 +42,7 @@ export interface WebPaths extends Pick<DataPaths, "token"> {
   /** The TLS certificate that the node makes for other devices, with its key. */
   readonly certificate: string;
   readonly devices: string;
+  readonly browsers: string;
 }
 
 export function dataPaths(directory: string): DataPaths & WebPaths {
@@ -50,6 +54,7 @@ export function dataPaths(directory: string): DataPaths & WebPaths {
     token: join(directory, "lattice.token"),
     certificate: join(directory, "web-tls.pem"),
     devices: join(directory, "web-devices.json"),
+    browsers: join(directory, "web-browsers.json"),
   };
 }
 
@@ -58,17 +63,11 @@ export function dataPaths(directory: string): DataPaths & WebPaths {
  * unusable. It deletes an app's preview, which the new owner could outdate.
  */
 export function lockDataDirectory(directory: string, whatToDo: Reason): ClaimedDirectory {
-  if (existsSync(join(directory, KEEPER_IDENTITY_FILE)))
-    throw new LatticeError(
-      "failed-precondition",
-      reason`${directory} belongs to a keeper, and a node needs its own: ${advice("other-directory", "choose another directory")}`,
-    );
-  const databases = [dataPaths(directory).inventory];
+  refuseOthersDirectory(directory, { owner: "a node", mayShareWith: "a program's store" });
   const claimed = claimDirectory({
     directory,
     lock: "lattice.lock",
     whatToDo,
-    databases,
     contents: CONTENTS,
   });
   removePreview(directory);
@@ -93,7 +92,7 @@ export function eraseLockedIdentity(directory: string): void {
   system.sync(directory);
 }
 
-/** The socket for the maps, devices and apps of other programs. Its path is as long as that of the other socket. */
+/** The socket for the maps, devices and apps of other programs. */
 export function guestSocketPath(directory: string): string {
   return join(directory, "handles.sock");
 }

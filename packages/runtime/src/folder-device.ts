@@ -1,10 +1,10 @@
 /** A device that keeps its stores in a folder. */
 import type { Device } from "@lattice/handle";
 import { LocalDevice, type Home } from "@lattice/handle/host";
-import { checkOptions, kindOf, LatticeError } from "@lattice/model";
+import { checkArguments } from "@lattice/model";
 import { realPath } from "@lattice/storage";
 import { eraseIdentity } from "./data-directory.ts";
-import { checkRuntimeOptions, type RuntimeOptions } from "./runtime-options.ts";
+import { checkRuntimeOptions, NODE_RULES, type RuntimeOptions } from "./runtime-options.ts";
 import { Attachment } from "./sharing/attachment.ts";
 import { enterFolder } from "./sharing/enter-folder.ts";
 import { OwnerLink } from "./sharing/owner-link.ts";
@@ -19,15 +19,12 @@ export type FolderDeviceOptions = Omit<RuntimeOptions, "dataDirectory">;
  * ends. The options apply only while this device runs the node.
  */
 export function folderDevice(folder: string, options: FolderDeviceOptions = {}): Device {
-  if (typeof folder !== "string")
-    throw new LatticeError(
-      "invalid-argument",
-      `folderDevice needs the path of a folder, not ${kindOf(folder)}`,
-    );
-  checkOptions("folderDevice", options, {});
+  checkArguments("folderDevice", [folder, options], ["the path of the folder: string", NODE_RULES]);
   const all = { ...options, dataDirectory: folder };
   checkRuntimeOptions(all);
-  const key = Object.keys(options).length === 0 ? () => realPath(folder) : undefined;
+  // Equal devices share their node, because an app makes a new one for each call, and passes at most `listen`.
+  const { listen, ...others } = options;
+  const key = Object.keys(others).length === 0 ? () => JSON.stringify([realPath(folder), listen]) : undefined;
   const start: Home["start"] = async (usedTypes, signal) => {
     const choices = { opensRootsLater: true, startsNetworkLater: true, usedTypes };
     const entered = await enterFolder(all, { ...choices, signal });

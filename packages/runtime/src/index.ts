@@ -27,6 +27,6 @@ export { openRuntime, type Runtime } from "./open-runtime.ts";
 export type { RuntimeOptions } from "./runtime-options.ts";
 export { openTracing, type OpenTracing } from "./telemetry/open-tracing.ts";
 export { shippedStoreTypes } from "./store-types.ts";
-export { VERSION } from "./version.ts";
+export { VERSION } from "@lattice/model/internal/version";
 export type { BrowserOptions } from "./network/browser-ports.ts";
 export { moveToKeeper, type Moved, type MoveOptions } from "./maps/move-to-keeper.ts";

@@ -6,7 +6,7 @@ import { existsSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
-import { LatticeError } from "@lattice/model";
+import { checkArguments, LatticeError } from "@lattice/model";
 import { isStoreType, type StoreType } from "@lattice/store";
 import { readJson } from "./read-json.ts";
 import { shippedStoreTypes } from "./store-types.ts";
@@ -34,6 +34,11 @@ export async function loadStoreTypes(
   modules: readonly string[],
   options: LoadStoreTypesOptions = {},
 ): Promise<StoreType[]> {
+  checkArguments(
+    "loadStoreTypes",
+    [modules, options],
+    ["the modules: array", { from: "string?", known: "array?" }],
+  );
   const { from = process.cwd(), known = shippedStoreTypes } = options;
   const loaded = await loadTypeModules(
     modules.map((name) => locate(name, from)),

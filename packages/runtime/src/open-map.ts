@@ -3,16 +3,17 @@ import { methodsOfStore } from "@lattice/api";
 import { Handle, type Opened, type Operations, type Problem, type StoreHandle } from "@lattice/handle";
 import { abortError } from "@lattice/handle/host";
 import { kvstore, KvMap, KvStoreClient } from "@lattice/kvstore";
-import { checkOptions, kindOf, LatticeError } from "@lattice/model";
+import { checkArguments } from "@lattice/model";
 import type { Methods } from "@lattice/store";
 import { deviceIn } from "./folder-device.ts";
 import { checkKernelStore } from "./maps/find-map.ts";
 import type { KeeperNames } from "./maps/keeper-names.ts";
 import { mapCalls } from "./maps/map-calls.ts";
-import type { RuntimeOptions } from "./runtime-options.ts";
+import { NODE_RULES, type RuntimeOptions } from "./runtime-options.ts";
 import type { Runtime } from "./open-runtime.ts";
 import { Attachment } from "./sharing/attachment.ts";
 import { enterFolder } from "./sharing/enter-folder.ts";
+import { assertInPlace } from "./sharing/in-place.ts";
 import { OwnerLink } from "./sharing/owner-link.ts";
 
 /** Accepts the options of `openRuntime`, such as `listen`. */
@@ -39,14 +40,21 @@ export interface OpenMapOptions extends KeeperNames, Omit<RuntimeOptions, "dataD
  * Throws `failed-precondition` if the folder has another map than the invite, and as `openRuntime` and `Node.join` do.
  */
 export async function openMap(folder: string, options: OpenMapOptions = {}): Promise<SharedMap> {
-  if (typeof folder !== "string")
-    throw new LatticeError("invalid-argument", `openMap needs the path of a folder, not ${kindOf(folder)}`);
-  checkOptions("openMap", options, {
-    invite: "string?",
-    phrase: "string?",
-    keeper: "string?",
-    token: "string?",
-  });
+  checkArguments(
+    "openMap",
+    [folder, options],
+    [
+      "the path of the folder: string",
+      {
+        invite: "string?",
+        phrase: "string?",
+        keeper: "string?",
+        token: "string?",
+        signal: "signal?",
+        ...NODE_RULES,
+      },
+    ],
+  );
   const { invite, phrase, keeper, token, signal, ...others } = options;
   const all = { ...others, dataDirectory: folder };
   const choices = { opensRootsLater: false };
@@ -85,7 +93,11 @@ export class SharedMap extends KvMap {
   readonly client: Methods<KvStoreClient>;
 
   constructor(folder: string, place: Runtime | Attachment, info: Opened) {
-    const handle = deviceIn(folder, async () => place).handleOn(info, kvstore);
+    const started =
+      place instanceof Attachment
+        ? place
+        : { ...place, assertSaved: (store: string) => assertInPlace(place, store) };
+    const handle = deviceIn(folder, async () => started).handleOn(info, kvstore);
     // The runtime's own client traces calls, and uses the option `wording`.
     const client =
       place instanceof Attachment
@@ -120,9 +132,10 @@ export class SharedMap extends KvMap {
     }
   }
 
-  /** Stops syncing, unless a child is still open. All changes are on disk. Can be called twice. */
-  close(): Promise<void> {
-    return this.#handle.close();
+  /** Syncs while that makes progress. Then it stops the node, unless a child is still open. All changes are on disk. Can be called twice. */
+  close(): Promise<void>;
+  close(...given: []): Promise<void> {
+    return this.#handle.close(...given);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

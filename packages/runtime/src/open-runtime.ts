@@ -5,7 +5,6 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
 import {
-  checkedSocketPath,
   inProcessClient,
   nodeHandlers,
   serveGrpc,
@@ -24,6 +23,7 @@ import {
   LatticeError,
   reason,
   reasonOf,
+  say,
   signerFromSeed,
   systemClock,
   systemRandom,
@@ -32,8 +32,9 @@ import {
   type Signer,
   type Wording,
 } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
 import type { Transport } from "@lattice/net";
-import { INVENTORY_TABLES, Inventory, Node, placesIn } from "@lattice/node";
+import { INVENTORY_TABLES, Inventory, Node, placesIn, refuseUnlistedStores } from "@lattice/node";
 import { openLmdbStorage, type Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { checkRuntimeOptions, type RuntimeOptions } from "./runtime-options.ts";
@@ -42,15 +43,17 @@ import { mapCalls } from "./maps/map-calls.ts";
 import { NetworkReport } from "./network/network-report.ts";
 import { logEvents } from "./telemetry/node-log.ts";
 import { LateTransport } from "./network/late-transport.ts";
-import { mayStartLater, networkSwitches, openTransport } from "./network/open-transport.ts";
+import { listeningHosts, mayStartLater, networkSwitches, openTransport } from "./network/open-transport.ts";
+import { notSyncedText, tellFailure } from "./network/tell-failure.ts";
 import { gatherStoreTypes, type GatheredTypes } from "./remembered-modules.ts";
+import { guestCalls } from "./sharing/guest-calls.ts";
 import { Guests } from "./sharing/guests.ts";
 import { StartWarnings } from "./start-warnings.ts";
 import { shippedStoreTypes } from "./store-types.ts";
 import { takeKernelStore, type KernelStore } from "./take-kernel-store.ts";
 import { traceSyncs } from "./telemetry/trace-syncs.ts";
 import { OpenedParts } from "./opened-parts.ts";
-import { VERSION } from "./version.ts";
+import { secretFilesIn } from "./secret-files.ts";
 
 /** A running node, from {@link openRuntime}. */
 export interface Runtime extends AsyncDisposable {
@@ -62,7 +65,7 @@ export interface Runtime extends AsyncDisposable {
   readonly warnings: readonly string[];
   /** Undefined if HTTP is off. */
   readonly web: Pick<HttpServer, "port" | "url" | "link"> | undefined;
-  /** Stops the node. All acknowledged writes are on disk. Can be called twice. */
+  /** Syncs with reachable peers while that makes progress, and stops the node. All acknowledged writes are on disk. Can be called twice. */
   close(): Promise<void>;
 }
 
@@ -118,7 +121,6 @@ export async function startRuntime(
   const opened = new OpenedParts();
   try {
     const paths = dataPaths(dataDirectory);
-    if (options.serve !== false) checkedSocketPath(paths.socket);
     const lock = lockDataDirectory(dataDirectory, IN_USE_HINT);
     opened.add(() => lock.release());
     opened.add(() => guests.close());
@@ -135,6 +137,7 @@ export async function startRuntime(
     });
     opened.add(() => inventory.close());
     await takeKernelStore(dataDirectory, { inventory, lock, check: checkKernelStore });
+    await refuseUnlistedStores(dataDirectory, new Inventory(inventory));
     const seed = loadIdentitySeed(paths.identity);
     const signer = signerFromSeed(seed);
     const report = new NetworkReport(options);
@@ -165,6 +168,14 @@ export async function startRuntime(
     });
     opened.add(() => node.close());
     opened.add(() => beforeStop?.(node));
+    let hasStarted = false;
+    // The sockets close before this, so no write comes after the last sync.
+    opened.add(async () => {
+      // A program that waits for the folder goes on with the sync.
+      node.hurryIf(() => guests.hasAny);
+      const tell = onNetworkFailure ?? ((cause: string) => tellFailure(notSyncedText(cause), options.log));
+      for (const cause of hasStarted ? await node.lastSync() : []) tell(say(cause, options.wording));
+    });
     late?.throwIfFailed();
     const { tracing, log, wording } = options;
     if (log !== undefined) opened.add(inBackground((signal) => logEvents(node, { log, wording }, signal)));
@@ -191,13 +202,14 @@ export async function startRuntime(
       return tracing === undefined ? handlers : tracedHandlers(handlers, tracing);
     };
     if (surface !== undefined) {
-      const { port, pageDirectory, remote } = options.web!;
+      const { port, pageDirectory, linkCommand, remote } = options.web!;
       const isOptional = remote === undefined && options.web!.isOptional;
       // The page and other programs use HTTP, so it keeps the neutral words.
       const handlers = handlersFor();
       const parts = {
         port,
         pageDirectory,
+        linkCommand,
         remote,
         paths,
         node,
@@ -217,12 +229,17 @@ export async function startRuntime(
       const server = await serveGrpc({ socketPath: paths.socket, handlers, loadsLater: isLater });
       opened.add(() => server.close());
     }
-    guests.serve(node, mapCalls(node));
+    guests.serve(
+      node,
+      { ...mapCalls(node), ...guestCalls({ node, dataDirectory }) },
+      listeningHosts(options),
+    );
     opened.add(() => guests.dismiss());
     log?.("info", "node started", { node: toHex(node.self), data: dataDirectory, version: VERSION });
     opened.add(() => log?.("info", "node stops"));
     const client = inProcessClient(handlers);
-    const close = () => opened.close();
+    const close = opened.checkedClose;
+    hasStarted = true;
     return {
       client,
       node,
@@ -285,17 +302,18 @@ function startNode(
   return Node.start({
     placeOf: placesIn(options.dataDirectory, systemRandom, { onFlush, onRepair }),
     inventory: options.inventory,
+    secrets: secretFilesIn(options.dataDirectory),
     signer: options.signer,
     seed: options.seed,
     transport: options.transport,
     types: options.types,
     clock: systemClock,
     random: systemRandom,
-    version: VERSION,
     log,
     relayQuotaBytes: options.relayQuotaBytes,
     opensChildrenLater: options.opensChildrenLater,
     opensRootsLater: options.opensRootsLater,
+    syncsBriefly: true,
     openFiles: (host) =>
       new NodeFiles(
         host,

@@ -1,3 +1,5 @@
+import { checkArguments } from "@lattice/model";
+
 /** Closes what was opened, once and in reverse order. A failure stops nothing, and the first one is thrown at the end. */
 export class OpenedParts {
   readonly #closers: (() => unknown)[] = [];
@@ -6,6 +8,12 @@ export class OpenedParts {
   add(closer: () => unknown): void {
     this.#closers.push(closer);
   }
+
+  /** The public `close` of whatever has these parts. */
+  readonly checkedClose: () => Promise<void> = async (...given) => {
+    checkArguments("close", given, []);
+    await this.close();
+  };
 
   close(): Promise<void> {
     this.#closed ??= this.#close();

@@ -1,5 +1,14 @@
 import type { ClusterView, Tracing } from "@lattice/api";
-import { advice, checkOptions, kindOf, LatticeError, reason, type Log, type Wording } from "@lattice/model";
+import {
+  advice,
+  checkOptions,
+  kindOf,
+  LatticeError,
+  reason,
+  type Log,
+  type OptionRules,
+  type Wording,
+} from "@lattice/model";
 import { BROWSER_CARRIERS, isForBrowsers, parseAnnounced } from "@lattice/net";
 import { isStoreType, type StoreType } from "@lattice/store";
 import type { NetworkOptions } from "./network/open-transport.ts";
@@ -40,6 +49,8 @@ export interface WebOptions {
   readonly isOptional?: boolean;
   /** The folder of the built web page. Default: no page, only the API. */
   readonly pageDirectory?: string;
+  /** The command that prints a link to the page. Its form to sign in shows it on this machine. */
+  readonly linkCommand?: string;
   /** Also serves paired devices, over HTTPS. Then `isOptional` is ignored. Default: off. */
   readonly remote?: {
     /** Default: all IPv4 addresses of this machine. */
@@ -50,36 +61,40 @@ export interface WebOptions {
   };
 }
 
+export const NETWORK_RULES: OptionRules<Omit<NetworkOptions, "discovery" | "portMapping">> = {
+  listen: "array?",
+  announce: "array?",
+  browsers: "boolean|object?",
+  relayQuotaBytes: "number?",
+};
+
+/** For the calls that take the folder as an argument of its own. */
+export const NODE_RULES: OptionRules<Omit<RuntimeOptions, "dataDirectory">> = {
+  ...NETWORK_RULES,
+  discovery: "boolean?",
+  portMapping: "boolean?",
+  types: "array?",
+  typeModules: "array?",
+  opensChildrenLater: "boolean?",
+  serve: "boolean?",
+  web: {
+    port: "number",
+    isOptional: "boolean?",
+    pageDirectory: "string?",
+    linkCommand: "string?",
+    remote: { host: "string?", port: "number", certificate: { certFile: "string", keyFile: "string" } },
+  },
+  log: "function?",
+  wording: "object?",
+  tracing: "object?",
+  clusters: "object?",
+};
+
 /** Throws `invalid-argument` before anything is created. The addresses to listen on are checked when they are used. */
 export function checkRuntimeOptions(options: RuntimeOptions): void {
-  checkOptions("openRuntime", options, {
-    dataDirectory: "string",
-    listen: "array?",
-    announce: "array?",
-    discovery: "boolean?",
-    portMapping: "boolean?",
-    relayQuotaBytes: "number?",
-    types: "array?",
-    typeModules: "array?",
-    opensChildrenLater: "boolean?",
-    serve: "boolean?",
-    web: "object?",
-    log: "function?",
-    wording: "object?",
-  });
-  for (const address of options.listen ?? [])
-    if (typeof address?.host !== "string")
-      throw new LatticeError(
-        "invalid-argument",
-        `openRuntime: listen must contain objects such as { host: "127.0.0.1" }, not ${kindOf(address)}`,
-      );
+  checkOptions("openRuntime", options, { dataDirectory: "string", ...NODE_RULES });
+  checkNetworkOptions("openRuntime", options);
   checkBrowsers(options);
-  if (options.web?.remote !== undefined)
-    checkOptions("openRuntime: web.remote", options.web.remote, {
-      host: "string?",
-      port: "number",
-      certificate: "object?",
-    });
   if (!((options.relayQuotaBytes ?? 0) >= 0))
     throw new LatticeError("invalid-argument", "openRuntime: relayQuotaBytes must be 0 or more");
   for (const type of options.types ?? [])
@@ -88,6 +103,23 @@ export function checkRuntimeOptions(options: RuntimeOptions): void {
         "invalid-argument",
         `openRuntime: types must contain store types, not ${kindOf(type)}; to load modules, use typeModules`,
       );
+}
+
+/** Checks the objects inside the options, which `NETWORK_RULES` does not reach. */
+export function checkNetworkOptions(
+  call: string,
+  { listen = [], browsers }: Pick<RuntimeOptions, "listen" | "browsers">,
+): void {
+  for (const address of listen) {
+    if (typeof address?.host !== "string")
+      throw new LatticeError(
+        "invalid-argument",
+        `${call}: listen must contain objects such as { host: "127.0.0.1" }, not ${kindOf(address)}`,
+      );
+    checkOptions(`${call}: listen`, address, { host: "string", port: "number?", isOptional: "boolean?" });
+  }
+  if (typeof browsers === "object")
+    checkOptions(`${call}: browsers`, browsers, { port: "number?", carriers: "array?" });
 }
 
 function checkBrowsers({ announce = [], browsers = false }: RuntimeOptions): void {
@@ -100,7 +132,6 @@ function checkBrowsers({ announce = [], browsers = false }: RuntimeOptions): voi
       reason`the node announces an address for pages, but does not listen for them; ${advice("listen-for-pages", "set the option browsers")}`,
     );
   if (typeof browsers === "boolean") return;
-  checkOptions("openRuntime: browsers", browsers, { port: "number?", carriers: "array?" });
   const { port = 1, carriers = [] } = browsers;
   if (!Number.isInteger(port) || port < 1 || port > 65_534)
     throw new LatticeError("invalid-argument", "openRuntime: browsers.port must be from 1 to 65534");

@@ -1,7 +1,7 @@
 /** Lets a node start in a directory that `openStore` of the kernel has made. Both keep their key in `identity.key`. */
-import { readIdentitySeed } from "@lattice/kernel";
+import { assertNoUnfinishedCopy, readIdentitySeed } from "@lattice/kernel";
 import { LatticeError, signerFromSeed, type PubKey } from "@lattice/model";
-import { Inventory, takeOverStore, type Entry } from "@lattice/node";
+import { borrowStore, Inventory, type Entry } from "@lattice/node";
 import type { ClaimedDirectory, Storage } from "@lattice/storage";
 import { dataPaths } from "./data-directory.ts";
 
@@ -10,7 +10,7 @@ export type KernelStore = Pick<Entry["row"], "type" | "genesisHash" | "isEncrypt
 interface TakeOptions {
   readonly inventory: Storage;
   readonly lock: ClaimedDirectory;
-  /** Is called if the store would be the node's only one. If it throws, the store stays with the kernel. */
+  /** Is called if the store would be the node's only one. If it throws, the node does not start. */
   readonly check: ((store: KernelStore) => void) | undefined;
 }
 
@@ -19,6 +19,7 @@ export async function takeKernelStore(
   directory: string,
   { inventory: storage, lock, check }: TakeOptions,
 ): Promise<void> {
+  assertNoUnfinishedCopy(directory);
   const { identity } = dataPaths(directory);
   const inventory = new Inventory(storage);
   const onFound = (store: KernelStore, mayBeOf: (key: PubKey) => boolean): void => {
@@ -34,8 +35,8 @@ export async function takeKernelStore(
         "failed-precondition",
         `${identity} is not the key of a member of the store there: if this copy is incomplete, admit it, and complete it with copyStore or syncStores; if openStore got a signer, move that file away and write the signer's seed with placeIdentitySeed of @lattice/kernel`,
       );
-    // Only the inventory will know the store, so it must stay even if the start fails.
+    // The store gets a directory in the node, so the inventory must stay even if the start fails.
     lock.keep();
   };
-  await takeOverStore(directory, { inventory, onFound });
+  await borrowStore(directory, { inventory, onFound });
 }

@@ -1,6 +1,6 @@
-/** `web-devices.json`: the paired devices, with the hashes of their cookies. */
+/** `web-devices.json` and `web-browsers.json`: the paired devices and the signed-in browsers, with the hashes of their cookies. */
 import { createHash } from "node:crypto";
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import type { DeviceStorage, PairedDevice } from "@lattice/http";
 import { isOutOfRoom, LatticeError, systemErrorName } from "@lattice/model";
 import { replaceFile } from "@lattice/storage";
@@ -28,6 +28,29 @@ export function deviceFile({ path, token }: { path: string; token: string }): De
       } catch (cause) {
         const code = isOutOfRoom(cause) ? "disk-full" : "failed-precondition";
         throw new LatticeError(code, `cannot write ${path}: error ${systemErrorName(cause)}`, { cause });
+      }
+    },
+  };
+}
+
+/** A damaged file or a full disk must not keep the owner from the page. Either only signs the browsers out at a restart. */
+export function browserFile(options: { path: string; token: string }): DeviceStorage {
+  const file = deviceFile(options);
+  return {
+    load() {
+      try {
+        return file.load();
+      } catch {
+        // The next sign-in replaces the file.
+        return [];
+      }
+    },
+    save(browsers) {
+      try {
+        file.save(browsers);
+      } catch {
+        // The old file may list a browser that has just signed out.
+        rmSync(options.path, { force: true });
       }
     },
   };

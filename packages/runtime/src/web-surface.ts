@@ -2,19 +2,20 @@
 import type { DeviceAccess, LatticeHandlers, Tracing } from "@lattice/api";
 import { Histogram, PairedDevices, serveHttp, type HttpServer } from "@lattice/http";
 import { advice, counted, LatticeError, reason, systemClock, type Log, type Wording } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
 import type { Node } from "@lattice/node";
 import type { StoreType } from "@lattice/store";
 import type { WebPaths } from "./data-directory.ts";
 import type { WebOptions } from "./runtime-options.ts";
 import { nodeMetrics } from "./telemetry/node-metrics.ts";
-import { VERSION } from "./version.ts";
 import { loadOwnCertificate, readOwnersCertificate } from "./web-certificate.ts";
-import { deviceFile } from "./web-devices.ts";
+import { browserFile, deviceFile } from "./web-devices.ts";
 import { loadWebToken } from "./web-token.ts";
 
 export interface WebSurfaceOptions {
   readonly port: number;
   readonly pageDirectory: string | undefined;
+  readonly linkCommand: string | undefined;
   readonly remote: WebOptions["remote"];
   readonly paths: WebPaths;
   readonly node: Node;
@@ -40,6 +41,7 @@ export class WebSurface {
       ...options,
       version: VERSION,
       token,
+      browserStorage: browserFile({ path: paths.browsers, token }),
       remote: remote && {
         host: remote.host ?? "0.0.0.0",
         port: remote.port,

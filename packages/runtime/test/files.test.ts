@@ -1,6 +1,6 @@
 /** Files on real nodes with real sockets, through the client and over HTTP. */
 import { randomBytes } from "node:crypto";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { downloadFile, methodsOfStore, uploadFile } from "@lattice/api";
 import { importExport, verifyExport } from "@lattice/api/backup";
@@ -69,6 +69,7 @@ describe("files between members", () => {
   it("need no upgrade, are fetched on demand or always, and reach neither other stores nor removed members", async () => {
     const ann = await founder();
     const ben = await guestOf(ann, "reader");
+    await ben.client.store.setFileFetching({ store, fetch: "on-demand" });
     const file = await put(ann, "a");
     await ben.client.store.sync({ store });
     expect(await ben.client.store.listFiles({ store })).toMatchObject({ fileCount: 1, storedSize: 0n });
@@ -200,4 +201,16 @@ describe("the files of one node", () => {
     });
     expect((await call("lost")).status).toBe(503);
   });
+});
+
+it("an upload into a deleted folder fails, and does not bring a part of it back", async () => {
+  const folder = dataDirectory();
+  const runtime = await openRuntime({ dataDirectory: folder, listen: [], serve: false });
+  await runtime.client.store.create({ name: store });
+  await put(runtime, "first");
+  rmSync(folder, { recursive: true });
+  const content = [randomBytes(CHUNK_BYTES)];
+  await expect(uploadFile(runtime.client, { store, content })).rejects.toThrow("deleted, moved or replaced");
+  await expect(runtime.close()).rejects.toThrow("deleted, moved or replaced");
+  expect(existsSync(folder)).toBe(false);
 });

@@ -17,7 +17,7 @@ it.runIf(process.platform === "linux")(
     const isOpen = (): boolean => readFileSync("/proc/self/maps", "utf8").includes(directory);
     // After a restart, all rows are in the files.
     const first = await openStore({ directory, type: kvstore });
-    await first.readOfferedIds(() => undefined);
+    await first.history.readIds(() => undefined);
     await first.close();
     await using store = await openStore({ directory, type: kvstore });
     const options = { tables: [], durability: "lazy", closesIdleFile: true, syncsOnClose: false } as const;
@@ -26,10 +26,10 @@ it.runIf(process.platform === "linux")(
     );
     onTestFinished(async () => void (await Promise.all(others.map((other) => other.close()))));
 
-    store.indexInBackground();
+    store.history.indexInBackground();
     expect(store.system.memberKeys()).toEqual([store.author]);
     expect(store.system.invites()).toEqual([]);
-    expect(store.replica.ownTip().author).toEqual(store.author);
+    expect(store.replica.ownChain.tip().author).toEqual(store.author);
     expect(isOpen()).toBe(false);
 
     expect(store.log.at(1).intention.hash).toEqual(store.genesisHash);

@@ -63,7 +63,7 @@ async function takeUdpPort(): Promise<number> {
   return socket.address().port;
 }
 
-it.each([0, 3_600_000, Number.NaN])("refuses to check its data every %d ms", async (checkEveryMs) => {
+it.each([0, 3_600_000])("refuses to check its data every %d ms", async (checkEveryMs) => {
   await expect(startKeeper({ dataDirectory: directory(), checkEveryMs })).rejects.toThrow("at least a day");
 });
 
@@ -160,14 +160,17 @@ it("shares its directory with no node and no other keeper", async () => {
   );
 });
 
-it.each([{ quotaBytes: 0 }, { quotaBytes: Number.NaN }, { teamCountMax: 1.5 }])(
-  "refuses the limit %o",
-  async (limit) => {
-    await expect(startKeeper({ dataDirectory: directory(), ...limit })).rejects.toThrow(
-      "must be a whole number",
-    );
-  },
-);
+it.each([{ quotaBytes: 0 }, { teamCountMax: 1.5 }])("refuses the limit %o", async (limit) => {
+  await expect(startKeeper({ dataDirectory: directory(), ...limit })).rejects.toThrow(
+    "must be a whole number",
+  );
+});
+
+it.each(["checkEveryMs", "quotaBytes"])("refuses NaN as %s", async (name) => {
+  await expect(startKeeper({ dataDirectory: directory(), [name]: Number.NaN })).rejects.toThrow(
+    new RegExp(`${name}.* must be a number, not NaN`),
+  );
+});
 
 it("starts as the same keeper, with the same terms, after a flipped bit in any of its own files", async () => {
   const dataDirectory = directory();

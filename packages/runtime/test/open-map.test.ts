@@ -33,9 +33,11 @@ describe("a shared map", () => {
 
   test("has the warnings of its join", async () => {
     const phrase = await folderDevice(dataDirectory()).newPhrase();
-    const invite = await (await open(dataDirectory())).invite();
-    const { joinProblems } = await open(dataDirectory(), { invite, phrase });
-    expect(joinProblems).toMatchObject([{ advice: [{ kind: "upgrade" }] }]);
+    const map = await open(dataDirectory());
+    await open(dataDirectory(), { invite: await map.invite(), phrase });
+    // The phrase is another person's, so it cannot cover this device.
+    const { joinProblems } = await open(dataDirectory(), { invite: await map.addDevice(), phrase });
+    expect(joinProblems).toMatchObject([{ code: "other" }]);
   });
 
   test("syncs between two devices, also what they wrote while they were apart", async () => {
@@ -94,7 +96,10 @@ describe("a shared map", () => {
 
   test("is not replaced by the map of another invite", async () => {
     const folder = dataDirectory();
-    await (await open(folder)).close();
+    {
+      await using map = await open(folder);
+      await map.set("city", "Bern");
+    }
     const invite = await (await open(dataDirectory())).invite();
     await expect(open(folder, { invite })).rejects.toThrow("already has another map: use an empty folder");
   });
@@ -105,6 +110,19 @@ describe("a shared map", () => {
     await map.runtime.client.store.create({ name: "second" });
     await map.close();
     await expect(open(folder)).rejects.toThrow("has 2 maps: choose one with mapOf and methodsOfStore");
+  });
+
+  test("gives way to its copy once this device leaves it", async () => {
+    const owner = await open(dataDirectory());
+    await owner.set("city", "Bern");
+    const folder = dataDirectory();
+    const old = await open(folder, { invite: await owner.invite() });
+    await owner.close();
+    await old.runtime.client.store.copy({ store: old.id, name: "new" });
+    await old.runtime.client.store.leave({ store: old.id });
+    await old.close();
+    const copy = await open(folder);
+    expect([copy.id === old.id, await copy.get("city")]).toEqual([false, "Bern"]);
   });
 
   test("can be used over HTTP with the same functions", async () => {
@@ -133,10 +151,10 @@ describe("a shared map", () => {
 
 describe("a wrong argument", () => {
   test.each([
-    [undefined, {}, "openMap needs the path of a folder, not undefined"],
-    ["x", null, "openMap needs an object with options, not null"],
+    [undefined, {}, "openMap: the path of the folder must be a string, not undefined"],
+    ["x", null, "openMap needs an object with options such as { invite }, not null"],
     ["x", { invite: 5 }, "openMap: invite must be a string, not a number"],
-    ["x", { listen: "127.0.0.1" }, "openRuntime: listen must be an array, not a string"],
+    ["x", { listen: "127.0.0.1" }, "openMap: listen must be an array, not a string"],
   ])("openMap(%j, %j) says what is wrong", async (folder, options, message) => {
     const opening = openMap(folder as string, options as never);
     await expect(opening).rejects.toMatchObject({ name: "LatticeError", code: "invalid-argument" });
@@ -151,7 +169,10 @@ describe("a wrong argument", () => {
       { dataDirectory: "x", listen: ["127.0.0.1"] },
       "openRuntime: listen must contain objects such as { host",
     ],
-    [{ dataDirectory: "x", web: 8080 }, "openRuntime: web must be an object, not a number"],
+    [
+      { dataDirectory: "x", web: 8080 },
+      "openRuntime: web needs an object with options such as { port }, not a number",
+    ],
   ])("openRuntime(%j) says what is wrong", async (options, message) => {
     const opening = openRuntime(options as never);
     await expect(opening).rejects.toMatchObject({ name: "LatticeError", code: "invalid-argument" });

@@ -5,7 +5,6 @@ import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { methodsOfStore } from "@lattice/api";
 import { KvStoreClient } from "@lattice/kvstore";
-import { toHex } from "@lattice/model";
 import { expect, it, onTestFinished } from "vitest";
 import { openRuntime } from "../src/index.ts";
 
@@ -34,8 +33,7 @@ it.each([
   };
   expect(await content()).toEqual(["kept=old", "plan=third"]);
   expect(await content(BEFORE_CHECKPOINT_MS)).toEqual(["gone=soon", "plan=first"]);
-  const { window, stateDigest } = await client.store.status(NOTES);
+  const { window } = await client.store.status(NOTES);
   expect(window).toMatchObject({ checkpoint: "77db32c7", coveredCount: 5n, archiveCount: 1 });
-  expect(toHex(stateDigest)).toBe("316b6c14f09c52cc96158dc39fdf1ed5dc21bf35ab39631d85e69d9e6d00b7b6");
-  expect((await client.store.verify({ store: "team" })).problems).toEqual([]);
+  for (const store of ["team", "notes"]) expect((await client.store.verify({ store })).problems).toEqual([]);
 });

@@ -95,3 +95,40 @@ test("the summary of a write distinguishes bytes from text that looks like them"
   expect(await summaryOf(new Uint8Array([0, 255]))).toContain('"value":"0x00ff"');
   expect(await summaryOf(new Uint8Array(9).fill(255))).toContain('"value":"0xffffffffffffffff…"');
 });
+
+test("a program's root makes no account, and cannot take the name of a team in one", async () => {
+  const { store, node } = await newNode();
+  await store.create({ name: "cache" });
+  await store.copy({ store: "cache", name: "spare" });
+  const { state, unlistedTeams } = await node.getAccount({ refresh: true });
+  expect([state, unlistedTeams.map(({ name }) => name)]).toEqual(["none", ["cache", "spare"]]);
+  await store.create({ name: "notes", inAccount: true });
+  await expect(store.create({ name: "notes" })).rejects.toMatchObject({ code: "already-exists" });
+  await node.destroyTeam({ team: "spare" });
+  expect(await node.getAccount({})).toMatchObject({
+    teams: [{ name: "notes", plain: true }],
+    unlistedTeams: [{ name: "cache" }],
+  });
+});
+
+test("a root needs no phrase from a person who has one, but no account", async () => {
+  const { store, node } = await newNode();
+  await node.createPerson(await node.newPhrase({}));
+  await store.create({ name: "notes", inAccount: true });
+  expect(await node.getAccount({ refresh: true })).toMatchObject({
+    state: "none",
+    unlistedTeams: [{ name: "notes" }],
+  });
+  expect((await node.getStatus({})).person).toMatchObject({ hasPhrase: true, uncovered: [] });
+});
+
+test("a program's phrase replaces one that nobody has asked for", async () => {
+  const { store, node } = await newNode();
+  await store.create({ name: "notes", inAccount: true });
+  const { phrase } = await node.newPhrase({});
+  await node.createPerson({ phrase });
+  expect(await node.confirmPhrase({ phrase })).toMatchObject({
+    phraseSaved: true,
+    teams: [{ name: "notes" }],
+  });
+});

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { inProcessClient, nodeHandlers } from "@lattice/api";
 import { httpClient } from "@lattice/http-client";
 import { kvstoreV1 } from "@lattice/kvstore";
+import { idText } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import { describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
 import { failureOf } from "../../../test/harness/failure-of.ts";
@@ -44,6 +45,32 @@ async function put(client: ReturnType<typeof clientOf>, key: string): Promise<vo
   const message = kvstoreV1.PutRequest.toBinary({ key: bytes(key), value: bytes("v"), if: [] });
   await client.dynamic.call({ store: "notes", method: "Put", message });
 }
+
+test("every route reaches the data of a team by its id", async () => {
+  const runtime = await open();
+  const { client } = runtime;
+  await client.node.createTeam({ name: "flat" });
+  const id = idText((await client.store.resolve({ store: "flat" })).id);
+  const ask = async (path: string, { headers, ...init }: RequestInit = {}): Promise<string> => {
+    const all = new Headers(headers);
+    all.set("authorization", `Bearer ${tokenOf(runtime)}`);
+    const response = await fetch(runtime.web!.url + path, { ...init, headers: all });
+    const text = await response.text();
+    expect(response.ok, text).toBe(true);
+    return text;
+  };
+  const large = "x".repeat(600_000);
+  await ask("/stores/flat/keys/rent", { method: "PUT", body: "900" });
+  await ask(`/stores/${id}/keys/lease`, { method: "PUT", body: large, headers: { "lattice-wait": "all" } });
+
+  expect(await ask(`/stores/${id}/keys/rent`)).toBe("900");
+  expect(await ask(`/stores/${id}/keys/rent?at=${new Date().toISOString()}`)).toBe("900");
+  for (const store of [id, "flat", "flat%2Fteam-data"])
+    expect((await ask(`/stores/${store}/keys/lease`)) === large).toBe(true);
+  const headers = { "lattice-store": id, "content-type": "application/json" };
+  const counted = await ask("/lattice.kvstore.v1.KvStore/Count", { method: "POST", body: "{}", headers });
+  expect(JSON.parse(counted)).toMatchObject({ count: "2" });
+});
 
 describe("the token", () => {
   test("is created once, readable only by its owner, and kept", async () => {
@@ -281,4 +308,39 @@ test("the log reports what happens on the node", async () => {
   expect(lines).toContainEqual({ level: "info", message: "store-opened" });
   expect(lines).toContainEqual({ level: "info", message: "node started" });
   expect(lines.at(-1)).toEqual({ level: "info", message: "node stops" });
+});
+
+describe("a browser", () => {
+  async function signIn({ web }: Runtime): Promise<string> {
+    const { headers } = await fetch(web!.link(), { redirect: "manual" });
+    return /=([\w-]+)/.exec(headers.get("set-cookie")!)![1]!;
+  }
+
+  function send({ web }: Runtime, cookie: string, path = "/api/session", method = "GET"): Promise<Response> {
+    const headers = { cookie: `lattice-${web!.port}=${cookie}`, origin: web!.url };
+    return fetch(web!.url + path, { method, headers });
+  }
+
+  test("ends its own cookie and streams when it signs out, also beyond a restart", async () => {
+    const first = await open();
+    const cookies = [await signIn(first), await signIn(first)];
+    const statuses = (runtime: Runtime) =>
+      Promise.all(cookies.map(async (cookie) => (await send(runtime, cookie)).status));
+    const stream = await send(first, cookies[0]!, "/api/NodeService/Events");
+    expect(stream.status).toBe(200);
+    const ended = stream.text().catch(String);
+    expect((await send(first, cookies[0]!, "/api/session", "DELETE")).status).toBe(204);
+    expect(await ended).toContain("terminated");
+    expect(await statuses(first)).toEqual([401, 200]);
+    await first.close();
+    expect(await statuses(await open({ dataDirectory: first.dataDirectory }))).toEqual([401, 200]);
+  });
+
+  test("can sign in although the list of browsers is damaged", async () => {
+    const directory = dataDirectory();
+    await (await open({ dataDirectory: directory })).close();
+    writeFileSync(join(directory, "web-browsers.json"), "{");
+    const runtime = await open({ dataDirectory: directory });
+    expect((await send(runtime, await signIn(runtime))).status).toBe(200);
+  });
 });

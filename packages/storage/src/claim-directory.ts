@@ -3,6 +3,7 @@ import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { advice, isOutOfRoom, LatticeError, reason, systemErrorName, type Reason } from "@lattice/model";
 import { makeDirectory, removeEmpty } from "./durable-files.ts";
+import { IGNORE_FILE, ignoreIfEmpty } from "./ignore-file.ts";
 import { acquireLock } from "./lock-file.ts";
 import { refuseNetworkDisk } from "./network-disk.ts";
 
@@ -12,8 +13,6 @@ export interface ClaimOptions {
   readonly lock: string;
   /** Advice for users who find the directory in use. */
   readonly whatToDo: Reason;
-  /** Paths of LMDB files that every owner opens in it. Default: none. */
-  readonly databases?: readonly string[];
   /** The names of everything that the owner creates in it. A failed start removes them again. */
   readonly contents: readonly string[];
 }
@@ -90,25 +89,32 @@ function claim({ lock, contents, ...options }: ClaimOptions, made: readonly stri
   const { directory } = options;
   const locked = acquireLock({ ...options, path: join(directory, lock) });
   // This must follow the lock, because another owner may have added files before.
-  const found = new Set(
-    readdirSync(directory).flatMap((name) => (name.startsWith(lock) ? [] : stemOf(name))),
-  );
-  const added = contents.filter((name) => !found.has(stemOf(name)));
+  const isLock = (name: string): boolean => name.startsWith(lock);
+  const found = new Set(readdirSync(directory).flatMap((name) => (isLock(name) ? [] : stemOf(name))));
+  const added = [...contents, IGNORE_FILE].filter((name) => !found.has(stemOf(name)));
   let isKept = false;
-  return {
+  const claimed: ClaimedDirectory = {
     keep: () => {
       isKept = true;
     },
     release: () => {
+      isKept ||= !locked.isInPlace();
       if (!isKept) for (const name of added) rmSync(join(directory, name), { recursive: true, force: true });
       locked.release();
       if (!isKept) removeEmpty(made);
       isKept = true;
     },
   };
+  try {
+    ignoreIfEmpty(directory, isLock);
+  } catch (error) {
+    claimed.release();
+    throw error;
+  }
+  return claimed;
 }
 
 /** Returns a name that a database, its lock and its journal have in common. */
 function stemOf(name: string): string {
-  return name.split(".")[0]!;
+  return name.split(".")[0] || name;
 }

@@ -2,18 +2,19 @@
  * Ensures that one process owns a data directory. The owner locks a second file beside the lock file
  * (`lattice.lock.held`).
  *
- * The lock file itself has the owner's process id and start time. It is for people and for release 0.1. The second
- * file repeats them. If that one is not locked, the process that it names has ended, or owns the original of a copied directory.
+ * The lock file itself has the owner's process id and start time. It is only for people and for errors. If the second
+ * file is not locked, the process that it names has ended, or owns the original of a copied directory.
  */
-import { closeSync, ftruncateSync, readFileSync, rmSync, writeSync } from "node:fs";
+import { closeSync, rmSync, writeFileSync } from "node:fs";
 import { LatticeError, reason, type Reason } from "@lattice/model";
-import { claimLockFile } from "./compat/claim-lock-file.ts";
 import { isAlive, ownerText, pidOf, readOwner } from "./lock-owner.ts";
-import { openLocked } from "./locked-file.ts";
+import { isAt, openLocked } from "./locked-file.ts";
 
 export const SHARE_OR_CLOSE = "use what it has opened, or close that first";
 
 export interface LockFile {
+  /** False once another directory is at the path, which may have an owner of its own. */
+  isInPlace(): boolean;
   /** Releases the directory. Can be called twice. */
   release(): void;
 }
@@ -24,32 +25,30 @@ export interface LockOptions {
   readonly directory: string;
   /** Advice for users who find the directory in use. */
   readonly whatToDo: Reason;
-  /** LMDB files that every owner opens. Default: none. */
-  readonly databases?: readonly string[];
 }
 
 /** Throws `in-use` if the directory has an owner. Replaces the lock file of a process that has ended, and a copied one. */
 export function acquireLock(options: LockOptions): LockFile {
-  const { path, databases = [] } = options;
-  const mine = ownerText(process.pid);
+  const { path } = options;
   const held = `${path}.held`;
   let fd = openLocked(held);
   if (fd === undefined) throw inUse(options, readOwner(path));
-  let isClaimed = false;
+  const isInPlace = (): boolean => fd !== undefined && isAt(held, fd);
   const release = (): void => {
     if (fd === undefined) return;
     // This must precede the unlock, so that it cannot remove the files of the next owner.
-    if (isClaimed && readOwner(path) === mine) rmSync(path, { force: true });
-    rmSync(held, { force: true });
+    if (isInPlace()) {
+      rmSync(path, { force: true });
+      rmSync(held, { force: true });
+    }
     closeSync(fd);
     fd = undefined;
   };
   try {
-    const former = readFileSync(fd, "utf8");
-    isClaimed = claimLockFile(path, { mine, former, databases });
-    if (!isClaimed) throw inUse(options, readOwner(path));
-    ftruncateSync(fd, writeSync(fd, mine, 0));
-    return { release };
+    // The old file may belong to another user, or be a link.
+    rmSync(path, { force: true });
+    writeFileSync(path, ownerText(process.pid), { flag: "wx", mode: 0o600 });
+    return { isInPlace, release };
   } catch (error) {
     release();
     throw error;

@@ -29,8 +29,3 @@ export function isAlive(owner: string): boolean {
   }
   return owner === ownerText(pid);
 }
-
-/** Without a start time, the process may be a later one with the same id, as after a restart of the machine. */
-export function isSurelyAlive(owner: string): boolean {
-  return isAlive(owner) && system.processStart(Number(pidOf(owner))) !== undefined;
-}

@@ -63,9 +63,14 @@ export interface Storage extends AsyncDisposable {
    * Resolves when all transactions so far are on disk. Concurrent calls share one write. Rejects with
    * `disk-full` or `internal` after rolling back everything that was not durable; the storage remains usable.
    * If the rollback includes transactions that were committed after the last call to `flush()`, the next call
-   * rejects too, so that every writer learns of its loss.
+   * rejects too, so that every writer learns of its loss. It also rejects as `assertInPlace` throws.
    */
   flush(): Promise<void>;
+  /**
+   * Throws `failed-precondition` if the files were deleted, moved, replaced or overwritten since they were opened. The storage
+   * then leaves the files at its path alone. Only a storage with files has it.
+   */
+  assertInPlace?(): void;
   /**
    * Only a lazy storage has it, whose `flush()` may keep transactions in memory. Like `flush()`, but they then outlast
    * the end of the process.
@@ -78,7 +83,7 @@ export interface Storage extends AsyncDisposable {
    * `flush()` get the error later. Code that caches rows must check it before it relies on them.
    */
   readonly rollbackCount: number;
-  /** Flushes, then closes the files. Can be called twice. */
+  /** Flushes, then closes the files, also if the flush rejects. Can be called twice. */
   close(): Promise<void>;
 }
 

@@ -12,16 +12,14 @@ import { IDLE_THREAD_MS } from "../src/limits.ts";
 import { Journal } from "../src/lmdb/journal/journal.ts";
 
 function open(directory: string, durability: "journal" | "lazy") {
-  const path = join(directory, "log.db");
-  const storage = openLmdbStorage({
-    path,
-    tables: ["t"],
-    durability,
-    overlayBytesMax: 150,
-    inPlaceBytesMax: 0,
-  });
+  const storage = openOnly(directory, durability);
   onTestFinished(() => storage.close());
   return storage;
+}
+
+function openOnly(directory: string, durability: "journal" | "lazy") {
+  const path = join(directory, "log.db");
+  return openLmdbStorage({ path, tables: ["t"], durability, overlayBytesMax: 150, inPlaceBytesMax: 0 });
 }
 
 /** Two new keys make a merge due. */
@@ -111,12 +109,12 @@ describe.each(["journal", "lazy"] as const)(
     it.runIf(system.replacesOpenFiles)("does not go to another file that has taken the path", async () => {
       const directory = temporaryDirectory();
       const moved = temporaryDirectory();
-      const storage = open(directory, durability);
+      const storage = openOnly(directory, durability);
       renameSync(directory, moved);
       cpSync(moved, directory, { recursive: true });
       write(storage, { a: "1", b: "1" });
-      await storage.close();
-      expectRows(open(moved, durability), { a: "1", b: "1" });
+      await expect(storage.close()).rejects.toThrow("moved or replaced");
+      for (const each of [directory, moved]) expectRows(open(each, durability), {});
     });
   },
 );

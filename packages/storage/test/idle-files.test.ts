@@ -131,7 +131,7 @@ describe.runIf(process.platform === "linux")("with more storages than open files
     await put(storage, 1, LARGE);
     useOthers();
     renameSync(dirname(path), `${dirname(path)}.moved`);
-    expect(() => keysOf(storage)).toThrow(`${path} was moved or replaced while in use`);
+    expect(() => keysOf(storage)).toThrow(`${path} was deleted, moved or replaced while in use`);
     expect(existsSync(dirname(path))).toBe(false);
     renameSync(`${dirname(path)}.moved`, dirname(path));
     expect(keysOf(storage)).toEqual([1]);

@@ -39,7 +39,7 @@ const takers: Record<string, () => unknown> = {
     storage.transaction((table) => table("t").put(utf8(`${process.pid}`), utf8("written")));
     await storage.flush();
   },
-  /** Release 0.1 uses no lock except LMDB's own. */
+  /** This uses no lock except LMDB's own. */
   "LMDB alone": () => open({ path: join(directory, "log.db"), noSubdir: true, overlappingSync: false }),
 };
 

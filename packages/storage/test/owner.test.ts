@@ -85,17 +85,11 @@ it("a copy of a directory is free while the original has an owner", async () => 
   for (const each of [original, copy]) expect(await start("directory", each).says).toMatch(/^in-use: /);
 });
 
-it.runIf(process.platform === "linux")(
-  "a program that knows only the lock file keeps a directory that it took over after a crash",
-  async () => {
-    const directory = temporaryDirectory();
-    const crashed = start("directory", directory);
-    expect(await crashed.says).toBe("owner");
-    await crashed.kill();
-    writeFileSync(join(directory, "lattice.lock"), ownerText(process.pid));
-    expect(await start("directory", directory).says).toContain(`is in use by process ${process.pid}`);
-  },
-);
+it("a lock file without a lock blocks nothing, even if it names a running process", async () => {
+  const directory = temporaryDirectory();
+  writeFileSync(join(directory, "lattice.lock"), ownerText(process.pid));
+  expect(await start("directory", directory).says).toBe("owner");
+});
 
 it("processes that compete for a directory own it one at a time", async () => {
   const directory = temporaryDirectory();

@@ -10,7 +10,7 @@
  */
 import type { IMessageType } from "@protobuf-ts/runtime";
 import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
-import { LatticeError } from "@lattice/model";
+import { checkOptions, LatticeError, type OptionRules } from "@lattice/model";
 import type { Contest } from "./contest.ts";
 import type { CommandContext, QueryContext, StreamContext } from "./context.ts";
 import {
@@ -27,6 +27,7 @@ import type { Effect } from "./effect.ts";
 import type { FileUse } from "./file-use.ts";
 import type { StoreIndexes } from "./indexes.ts";
 import { roleProblem } from "./method-role.ts";
+import type { PlanMove } from "./move.ts";
 import type { Ordering } from "./ordering.ts";
 import type { PruningHooks } from "./pruning.ts";
 import type { PastUse } from "./past-use.ts";
@@ -115,6 +116,8 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
   readonly notRecreated?: (read: StateReader) => string | undefined;
   /** Runs before `recreate`, to load code that it needs. */
   readonly beforeRecreate?: () => Promise<unknown>;
+  /** Loads the code that merges the data of a team's root into its data child. Only keys and tables have it. */
+  readonly loadMove?: () => Promise<PlanMove<Payload>>;
   /**
    * Applies an operation and returns events for streams. Must be synchronous and deterministic: use only `tx`
    * and `op`, no clock, randomness or I/O. Every causally consistent order of the same operations must give
@@ -176,10 +179,50 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
 /** Larger numbers in an operation are protocol levels of the store, not schemas of its type. */
 const SCHEMA_MAX = 2 ** 30 - 1;
 
+/** `methodOf` names the method whose handler is missing. */
+const DEFINITION_RULES: OptionRules<StoreDefinition<unknown, object, unknown>> = {
+  type: "string",
+  schema: "number",
+  firstSchema: "number?",
+  layout: "number?",
+  service: "function",
+  payload: "object",
+  tables: "array",
+  apply: "function",
+  commands: "any?",
+  queries: "any?",
+  streams: "any?",
+  indexes: "object?",
+  files: "object?",
+  past: "object?",
+  ordering: "object?",
+  undo: "object|function?",
+  tracksSeen: "boolean?",
+  tracksPeople: "boolean?",
+  schemaOf: "function?",
+  layoutOf: "function?",
+  payloadOf: "function?",
+  replaceIds: "function?",
+  recreate: "function?",
+  notRecreated: "function?",
+  beforeRecreate: "function?",
+  loadMove: "function?",
+  allows: "function?",
+  applyCut: "function?",
+  explain: "function?",
+  describe: "function?",
+  idsInState: "function?",
+  asksSeen: "function?",
+  isObsolete: "function?",
+  beforeErasure: "function?",
+  convertRow: "function?",
+};
+
 /** Defines a store type. Throws `invalid-argument` if the definition is invalid or a method has no handler. */
 export function defineStore<Client, Payload extends object, Event>(
   definition: StoreDefinition<Client, Payload, Event>,
 ): StoreType<Client> {
+  checkOptions<unknown>("defineStore", definition, DEFINITION_RULES);
   const { type, schema, schemaOf, layout = 1, payload, tables, tracksSeen, applyCut, recreate } = definition;
   if (!/^[a-z0-9-]+:[a-z0-9-]+$/.test(type)) {
     throw new LatticeError("invalid-argument", `store type "${type}" must have the form namespace:name`);
@@ -225,6 +268,7 @@ export function defineStore<Client, Payload extends object, Event>(
       recreate && ((read, warn = () => {}, ...rest) => recreate.call(definition, read, warn, ...rest)),
     notRecreated: definition.notRecreated,
     beforeRecreate: definition.beforeRecreate,
+    loadMove: definition.loadMove,
     // Only a type with `tracksSeen` gets `hasSeen`. Adding a stand-in to every operation would slow all other types down.
     apply: (tx, op) =>
       definition.apply(

@@ -1,6 +1,7 @@
 // Re-exported from model, so that a store type needs no other package of Lattice.
 export {
   advice,
+  checkOptions,
   compareBytes,
   concatBytes,
   equalBytes,
@@ -42,10 +43,10 @@ export {
   type Methods,
   type ServiceClass,
 } from "./methods.ts";
+export type * from "./move.ts";
 export type { PastQuery, PastUse, RestoredItem, RestoreTask, RevertTask } from "./past-use.ts";
 export {
   checkPresence,
-  PRESENCE_KEY_BYTES_MAX,
   PRESENCE_KEYS_MAX,
   PRESENCE_LIFE_MS,
   PRESENCE_VALUE_BYTES_MAX,

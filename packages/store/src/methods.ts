@@ -4,8 +4,9 @@
  */
 import type { PartialMessage } from "@protobuf-ts/runtime";
 import type { RpcTransport, ServerStreamingCall, ServiceInfo, UnaryCall } from "@protobuf-ts/runtime-rpc";
+import type { CallOptions } from "./checking-requests.ts";
 
-export { checkingRequests } from "./checking-requests.ts";
+export { checkingRequests, type CallOptions } from "./checking-requests.ts";
 
 /** A generated client class, such as `KvStoreClient`. */
 export type ServiceClass<Client> = new (transport: RpcTransport) => Client & ServiceInfo;
@@ -36,12 +37,6 @@ export type UnaryRequest<Client, Name extends keyof Client> = UnaryTypes<Client[
 export type UnaryReply<Client, Name extends keyof Client> = UnaryTypes<Client[Name]>["reply"];
 export type StreamRequest<Client, Name extends keyof Client> = StreamTypes<Client[Name]>["request"];
 export type StreamReply<Client, Name extends keyof Client> = StreamTypes<Client[Name]>["reply"];
-
-export interface CallOptions {
-  readonly signal?: AbortSignal;
-  /** Also read a store that waits for newer software, in its last known state. Ignored for commands. */
-  readonly stale?: boolean;
-}
 
 /** The methods of a store as callers see them, in process or over the network. */
 export type Methods<Client> = {

@@ -3,7 +3,7 @@ import { LatticeError, utf8, type PubKey } from "@lattice/model";
 
 /** A value ends after this time, unless it is set again. */
 export const PRESENCE_LIFE_MS = 30_000;
-export const PRESENCE_KEY_BYTES_MAX = 64;
+const PRESENCE_KEY_BYTES_MAX = 64;
 export const PRESENCE_VALUE_BYTES_MAX = 8 << 10;
 /** For each member. */
 export const PRESENCE_KEYS_MAX = 64;

@@ -10,6 +10,7 @@ import type { CommandContext, QueryContext, StreamContext } from "./context.ts";
 import type { Effect } from "./effect.ts";
 import type { FileUse } from "./file-use.ts";
 import type { StoreIndexes } from "./indexes.ts";
+import type { PlanMove } from "./move.ts";
 import type { Ordering } from "./ordering.ts";
 import type { PruningHooks } from "./pruning.ts";
 import type { PastUse } from "./past-use.ts";
@@ -74,6 +75,7 @@ export interface StoreType<Client = unknown> extends PruningHooks<any> {
     | undefined;
   readonly notRecreated?: ((read: StateReader) => string | undefined) | undefined;
   readonly beforeRecreate?: (() => Promise<unknown>) | undefined;
+  readonly loadMove?: (() => Promise<PlanMove<any>>) | undefined;
   /** An operation without a role counts as a writer's. */
   apply(tx: StateTx, op: Op<any>): readonly unknown[];
   readonly allows?: ((op: Op<any> & Authority) => boolean) | undefined;
@@ -91,31 +93,17 @@ export interface StoreType<Client = unknown> extends PruningHooks<any> {
  * contract.
  */
 const BRAND = Symbol.for("lattice.store-type");
-const CONTRACT = 1;
-/**
- * Marks types with `tracksSeen`, so that release 0.1 refuses to load them. It would reject each operation that calls
- * `hasSeen`, and so show another state.
- */
-const CONTRACT_WITH_SEEN = 2;
-/** Marks types with `allows` or `layoutOf` likewise, because release 0.3 would ignore those. */
-const CONTRACT_WITH_RULES = 3;
-/** Marks types with `tracksPeople` or `ordering` likewise, for release 0.5. */
-const CONTRACT_WITH_PEOPLE = 4;
+/** Raise this if the kernel of the previous release would ignore a new part of a type, so that it refuses to load it. */
+const CONTRACT = 4;
 
-/** Whether `defineStore` made this value, in any copy of this package with the same contract. */
+/** Whether `defineStore` made this value, in any copy of this package with this contract or an earlier one. */
 export function isStoreType(value: unknown): value is StoreType {
   if (typeof value !== "object" || value === null) return false;
   const contract = (value as { [BRAND]?: unknown })[BRAND];
-  return typeof contract === "number" && contract >= CONTRACT && contract <= CONTRACT_WITH_PEOPLE;
+  return typeof contract === "number" && contract <= CONTRACT;
 }
 
 /** Marks a type, so that `isStoreType` recognizes it. */
 export function branded<Client>(type: StoreType<Client>): StoreType<Client> {
-  return Object.assign(type, { [BRAND]: contractOf(type) });
-}
-
-function contractOf({ allows, layoutOf, tracksSeen, tracksPeople, ordering }: StoreType): number {
-  if (tracksPeople === true || ordering !== undefined) return CONTRACT_WITH_PEOPLE;
-  if (allows !== undefined || layoutOf !== undefined) return CONTRACT_WITH_RULES;
-  return tracksSeen === true ? CONTRACT_WITH_SEEN : CONTRACT;
+  return Object.assign(type, { [BRAND]: CONTRACT });
 }

@@ -92,9 +92,18 @@ describe("a handler", () => {
 
 it("names the method that lacks a handler if a definition has no streams", () => {
   const handlers = { commands: { add: () => ({}) }, queries: { list: () => ({}) } };
-  expect(() => defineStore({ ...lists, service: ListsClient, ...handlers } as never)).toThrow(
-    "test:lists: method Watch needs exactly one handler",
-  );
+  const { type, schema, payload, tables } = lists;
+  expect(() =>
+    defineStore({
+      type,
+      schema,
+      payload,
+      tables,
+      apply: () => [],
+      service: ListsClient,
+      ...handlers,
+    } as never),
+  ).toThrow("test:lists: method Watch needs exactly one handler");
 });
 
 it.each([
@@ -112,5 +121,8 @@ it.each([
     queries: { list: () => ({}) },
     streams: { watch: () => [] },
   };
-  expect(() => defineStore({ ...lists, service: Guarded, ...handlers })).toThrow(`test:lists: ${message}`);
+  const { type, schema, payload, tables } = lists;
+  expect(() =>
+    defineStore({ type, schema, payload, tables, apply: () => [], service: Guarded, ...handlers }),
+  ).toThrow(`test:lists: ${message}`);
 });

@@ -1,13 +1,14 @@
 import { join } from "node:path";
 import {
+  beginCopy,
   loadIdentity,
-  openStore,
   verifyGenesis,
   type Offered,
   type OpenStoreOptions,
   type Store,
 } from "@lattice/kernel";
 import {
+  checkArguments,
   checkOptions,
   decodeIntention,
   equalBytes,
@@ -17,7 +18,6 @@ import {
   signConnection,
   STORE_ID_BYTES,
   storeIdOf,
-  type Signer,
 } from "@lattice/model";
 import type { ByteStream } from "./carrier.ts";
 import { dial, greet } from "./dial.ts";
@@ -34,29 +34,36 @@ export interface CopyOptions<Client> extends Pick<OpenStoreOptions<Client>, "dir
 
 /** Returns the author that a store in this directory has, for `admit`. Creates the identity, but no store. */
 export function authorIn(directory: string): string {
-  checkOptions("authorIn", { directory }, { directory: "string" });
-  return idText(identityIn(directory).publicKey);
+  checkArguments("authorIn", [directory], ["directory: string"]);
+  return idText(loadIdentity(join(directory, "identity.key")).publicKey);
 }
 
 /**
  * Copies the store that `serveStore` serves at the other end of a stream, closes the stream, and returns the open
  * copy. A member must have admitted `authorIn(directory)`. Throws as `syncStore` does. If the directory has the
- * copy or a part of it, only the rest is fetched.
+ * copy or a part of it, only the rest is fetched. Until a first copy has succeeded, nothing else opens the directory.
  */
 export async function copyStore<Client>(
   stream: ByteStream,
   options: CopyOptions<Client>,
 ): Promise<Store<Client>> {
-  checkOptions("copyStore", options, { directory: "string", type: "object", signal: "object?" });
-  const { directory, type } = options;
+  checkOptions<CopyOptions<unknown>>("copyStore", options, {
+    directory: "string",
+    type: "object",
+    id: "string|object",
+    signer: "object?",
+    signal: "signal?",
+  });
+  const { directory } = options;
   return await dial(stream, options.signal, async (link) => {
     const id = idBytes("the id of the store", options.id, STORE_ID_BYTES);
-    const signer = options.signer ?? identityIn(directory);
+    const copy = beginCopy(options);
+    const { signer } = copy;
     const prove = (connection: Uint8Array): Uint8Array => signConnection(signer, connection);
     const { peer, genesis } = await greet(link, { author: signer.publicKey, prove });
     assertGenesisOf(id, genesis);
 
-    const store = await openStore({ directory, type, signer, genesis });
+    const store = await copy.open(genesis);
     try {
       if (!equalBytes(store.id, id))
         throw new LatticeError(
@@ -67,16 +74,13 @@ export async function copyStore<Client>(
       if (refusal !== undefined && refusal !== "stranger") throw refusalError(refusal, "this copy", peer);
       await runSession(store, link, { peer, mode: "copy" });
       if (!store.roster.can(store.author, "read")) throw refusalError("stranger", "the peer", store.author);
+      copy.finish();
       return store;
     } catch (error) {
       await store.close();
       throw error;
     }
   });
-}
-
-function identityIn(directory: string): Signer {
-  return loadIdentity(join(directory, "identity.key"));
 }
 
 function assertGenesisOf(id: Uint8Array, genesis: Offered): void {

@@ -6,8 +6,11 @@ export const CREDIT_BYTES = 256 << 10;
 export const FRAME_COST_BYTES = 256;
 /** What a client may send before it has proved its key. */
 export const STRANGER_BYTES_MAX = 1 << 10;
-/** WebSocket servers and proxies limit the size of a message. */
-export const MESSAGE_BYTES_MAX = 64 << 10;
+/**
+ * WebSocket servers and proxies limit the size of a message, and 64 KiB must do. Compression makes encrypted bytes longer: by up to
+ * an eighth with the worst settings of zlib.
+ */
+export const MESSAGE_BYTES_MAX = 48 << 10;
 
 /** How long a server waits for a client's proof. */
 export const PROOF_WAIT_MS = 10_000;

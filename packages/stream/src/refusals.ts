@@ -21,7 +21,15 @@ function traitOf(store: Store) {
   if (store.history.snapshot !== undefined) return "begins at a checkpoint";
   if (store.parent !== undefined) return "is a child store";
   if ((store.type as { cipher?: unknown }).cipher !== undefined) return "is encrypted";
-  return store.system.hasPeople() ? "has people with devices" : undefined;
+  return hasOtherKeys(store)
+    ? "has open invites, recovery phrases or people with several devices"
+    : undefined;
+}
+
+/** Such keys have roles too, but only a node knows which of them may sync. The holder of an invite may not. */
+function hasOtherKeys({ system, roster }: Store): boolean {
+  const isOnlyDevice = (key: PubKey): boolean => system.isMember(key) && system.devicesOf(key).length === 1;
+  return system.hasPeople() && system.allKeys().some((key) => roster.can(key, "read") && !isOnlyDevice(key));
 }
 
 /** Both ends use this one rule. */
@@ -50,7 +58,9 @@ export function refusalError(refusal: Refusal, by: "this copy" | "the peer", key
         "both ends have the same identity: make the second copy with copyStore, in a new directory",
       );
     case "not-plain":
-      return unfit(`the peer's store needs a node: ${USE_A_NODE}`);
+      return unfit(
+        "the peer says that its store needs a node: update @lattice/stream there; if it still says so, open the store in a node, with @lattice/runtime",
+      );
     case "version":
       return unfit("the peer speaks another version of the protocol: update @lattice/stream at both ends");
     case "proof":

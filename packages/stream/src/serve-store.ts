@@ -1,5 +1,5 @@
 import type { Store } from "@lattice/kernel";
-import { idText, LatticeError, type PubKey } from "@lattice/model";
+import { checkArguments, idText, LatticeError, type PubKey } from "@lattice/model";
 import type { ByteStream } from "./carrier.ts";
 import { encodeRefusal, encodeWelcome, verifyProof, type Refusal } from "./handshake.ts";
 import { PROOF_WAIT_MS } from "./limits.ts";
@@ -19,7 +19,8 @@ export interface Served {
  * Answers one `syncStore` or `copyStore` at the other end of a stream, and resolves when the stream is closed. It
  * rejects only for invalid arguments, so a server need not await it.
  */
-export async function serveStore(store: Store, stream: ByteStream): Promise<Served> {
+export async function serveStore(store: Store, stream: ByteStream, ...surplus: []): Promise<Served> {
+  checkArguments("serveStore", surplus, []);
   assertStore("serveStore", store);
   const link = new Link(stream, "server");
   let known: Served = {};

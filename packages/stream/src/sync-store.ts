@@ -40,7 +40,7 @@ export async function syncStore(
   options: SyncOptions = {},
 ): Promise<Synced> {
   assertStore("syncStore", store);
-  checkOptions("syncStore", options, { live: "boolean?", signal: "object?" });
+  checkOptions("syncStore", options, { live: "boolean?", signal: "signal?" });
   return await dial(stream, options.signal, async (link) => {
     const unfit = unfitError(store);
     if (unfit !== undefined) throw unfit;

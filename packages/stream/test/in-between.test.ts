@@ -7,17 +7,7 @@ import { encodeWelcome } from "../src/handshake.ts";
 import { authorIn, copyStore, serveStore, syncStore } from "../src/index.ts";
 import { SILENCE_MS_MAX, STRANGER_BYTES_MAX, WINDOW_BYTES } from "../src/limits.ts";
 import { Link } from "../src/link.ts";
-import {
-  closedAfterTest,
-  get,
-  memberOf,
-  newDirectory,
-  original,
-  pipePair,
-  put,
-  served,
-  strangerOf,
-} from "./copies.ts";
+import { get, memberOf, newDirectory, original, pipePair, put, served, strangerOf } from "./copies.ts";
 
 const STEP_BYTES = process.env["LATTICE_LONG_TESTS"] === undefined ? 29 : 1;
 
@@ -129,7 +119,7 @@ describe("a stream that breaks", () => {
     expect(await get(laptop, "large")).toBeUndefined();
   });
 
-  it("leaves a first copy that the next call completes", async () => {
+  it("leaves a first copy that does not open, and that the next call completes", async () => {
     const office = await original();
     const options = { directory: newDirectory(), type: kvstore, id: office.id };
     await admit(office, authorIn(options.directory));
@@ -137,10 +127,20 @@ describe("a stream that breaks", () => {
     for (const at of [100, 1_900, 2_500_000]) {
       const { stream } = tapped(office, { kind: "cut", way: "down", at });
       await expect(copyStore(stream, options)).rejects.toMatchObject({ code: "unavailable" });
+      await expect(original(options.directory)).rejects.toThrow(
+        "unfinished copy of a store: call copyStore again",
+      );
     }
     const { stream, seen } = tapped(office);
-    expect(await get(closedAfterTest(await copyStore(stream, options)), "7")).toHaveLength(500_000);
+    await (await copyStore(stream, options)).close();
     expect(seen.down.length).toBeLessThan(7 * 500_000);
+
+    // A later call that breaks takes nothing from the whole copy.
+    const later = tapped(office);
+    await expect(copyStore(later.stream, { ...options, signal: AbortSignal.abort() })).rejects.toThrow(
+      "cancelled",
+    );
+    expect(await get(await original(options.directory), "7")).toHaveLength(500_000);
   });
 });
 
@@ -180,7 +180,7 @@ describe("a server that stalls without being silent", () => {
     await link.frames.next();
     vi.advanceTimersByTime(SILENCE_MS_MAX);
     expect(await copying).toMatchObject({ code: "timeout", message: expect.stringContaining("member") });
-    expect((await original(directory)).id).toEqual(office.id);
+    await expect(original(directory)).rejects.toThrow("unfinished copy");
   });
 });
 

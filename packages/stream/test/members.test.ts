@@ -16,6 +16,7 @@ import { copiedSnapshot, switchStore, writeSnapshot } from "@lattice/kernel/inte
 import { kvstore } from "@lattice/kvstore";
 import { HybridClock, sha256, systemClock, systemRandom } from "@lattice/model";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import { addKey, KeyKind } from "../../../test/harness/stores/add-key.ts";
 import { Device } from "../../../test/harness/stores/device.ts";
 import { authorIn, copyStore, syncStore } from "../src/index.ts";
 import {
@@ -255,11 +256,9 @@ describe("a store that needs a node", () => {
       });
       return await ann.openChild(kvstore, { body: intention.body, signature });
     },
-    "has people": async () => {
-      const store = await original();
-      await store.raise({ level: 3 });
-      return store;
-    },
+    "has open invites": () => withKey(KeyKind.INVITE),
+    "recovery phrases": () => withKey(KeyKind.RECOVERY),
+    "people with several devices": () => withKey(KeyKind.UNSPECIFIED),
   };
 
   it.each(Object.entries(KINDS))("is refused at either end if it %s", async (trait, open) => {
@@ -278,8 +277,21 @@ describe("a store that needs a node", () => {
     const syncing = syncStore(laptop, stream, { live: true }).catch(() => undefined);
     await put(office, "before");
     await arrival(laptop, "before");
-    await office.raise({ level: 3 });
+    await addKey(office, KeyKind.INVITE);
     expect((await result).error).toMatchObject(refused);
     await syncing;
   });
+
+  it("syncs again when that key has lost its role", async () => {
+    const office = await original();
+    const laptop = await memberOf(office);
+    await revoke(office, await addKey(office, KeyKind.UNSPECIFIED));
+    expect(await syncStore(laptop, served(office).stream)).toMatchObject({ same: true });
+  });
+
+  async function withKey(kind: KeyKind): Promise<Store> {
+    const store = await original();
+    await addKey(store, kind);
+    return store;
+  }
 });

@@ -7,7 +7,8 @@ import { PassThrough } from "node:stream";
 import { admit, idText } from "@lattice/kernel";
 import { kvstore } from "@lattice/kvstore";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { WebSocket as WsSocket, WebSocketServer } from "ws";
+import { WebSocket as WsSocket, WebSocketServer, type ServerOptions } from "ws";
+import { uncheckedCalls } from "../../../test/harness/unchecked-calls.ts";
 import { authorIn, copyStore, serveStore, syncStore, type ByteStream, type Served } from "../src/index.ts";
 import { PROOF_WAIT_MS, SILENCE_MS_MAX } from "../src/limits.ts";
 import { closedAfterTest, get, memberOf, newDirectory, original, pipePair, put } from "./copies.ts";
@@ -17,6 +18,8 @@ type Connect = (serve: (stream: ByteStream) => void) => Promise<ByteStream> | By
 const KINDS: Record<string, Connect> = {
   "the global WebSocket": async (serve) => new WebSocket(await webSocketServer(serve)),
   "a WebSocket of ws": async (serve) => new WsSocket(await webSocketServer(serve)),
+  "a WebSocket that compresses": async (serve) =>
+    new WsSocket(await webSocketServer(serve, { perMessageDeflate: true }), { maxPayload: 65_536 }),
   "a TCP socket": async (serve) => {
     const server = createServer(serve).listen(0, "127.0.0.1");
     onTestFinished(() => void server.close());
@@ -36,8 +39,11 @@ const KINDS: Record<string, Connect> = {
   },
 };
 
-async function webSocketServer(serve: (stream: ByteStream) => void): Promise<string> {
-  const server = new WebSocketServer({ host: "127.0.0.1", port: 0, maxPayload: 64 << 10 });
+async function webSocketServer(
+  serve: (stream: ByteStream) => void,
+  options: ServerOptions = {},
+): Promise<string> {
+  const server = new WebSocketServer({ host: "127.0.0.1", port: 0, maxPayload: 65_536, ...options });
   onTestFinished(() => server.close());
   await once(server.on("connection", serve), "listening");
   return `ws://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -147,6 +153,12 @@ describe("a stream that does not work", () => {
     expect((await serving).error?.code).toBe("timeout");
     vi.advanceTimersByTime(SILENCE_MS_MAX);
     expect(await syncing).toMatchObject({ code: "timeout" });
+  });
+
+  it("refuses an option before it uses the stream", async () => {
+    const store = await original();
+    const leading = { serveStore: [store, {}], syncStore: [store, {}], copyStore: [{}] };
+    expect(await uncheckedCalls({ serveStore, syncStore, copyStore }, { leading })).toEqual([]);
   });
 
   it("names the kinds of streams if it is not one", async () => {

@@ -72,9 +72,9 @@ export interface SessionPort<Given extends SharedStore = Store> {
 
 /** The versions that the peer's software supports. */
 export interface PeerSoftware {
-  /** See `STORE_LEVEL`. 0 for release 0.1. */
+  /** See `STORE_LEVEL`. */
   readonly level: number;
-  /** The highest schema of the store's type that it can read. 0 if unknown, as for release 0.1. */
+  /** The highest schema of the store's type that it can read. 0 if unknown. */
   readonly schema: number;
   /** Such as "1.2.0". Absent if the peer does not report it. */
   readonly version?: string;

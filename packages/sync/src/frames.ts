@@ -1,5 +1,5 @@
 /**
- * Encodes and decodes the frames of a session, and checks the shape of those that all releases know. An extension that adds
+ * Encodes and decodes the frames of a session, and checks the shape of those that every session has. An extension that adds
  * a frame checks it itself.
  */
 import {

@@ -15,9 +15,7 @@ export {
   type Frame,
 } from "./frames.ts";
 export { acceptSession, type AcceptOptions } from "./accept.ts";
-export { OUTDATED, REMOVED } from "./refusal.ts";
-export { KEEPER_LACKS_STORE } from "./compat/unknown-store.ts";
-export { INVITE_WITHDRAWN } from "./compat/withdrawn-invite.ts";
+export { OUTDATED, REFUSAL_TEXTS, refusalName, REMOVED } from "./refusal.ts";
 export { requestJoin, serveJoin, type JoinGrant, type JoinRequestOptions } from "./join.ts";
 export { ADDRESS_CHARS_MAX, REACH_MEMBERS_MAX, REACH_RECORDS_MAX } from "./limits.ts";
 export { probeMembership } from "./probe.ts";

@@ -15,12 +15,10 @@ import {
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
 import { decodeBounded, sync } from "@lattice/proto";
 import { STORE_LEVEL, verifyGenesis, type Offered } from "@lattice/kernel";
 import type { SyncChannel } from "./channel.ts";
-import { REFUSAL_WORDING } from "./compat/refusal-wording.ts";
-import { readableAddresses, shortAddresses } from "./compat/short-addresses.ts";
-import { isInviteWithdrawn } from "./compat/withdrawn-invite.ts";
 import { isAddressBook } from "./frames.ts";
 import {
   ADDRESS_CHARS_MAX,
@@ -29,14 +27,17 @@ import {
   JOIN_WAIT_MS,
   PROTOCOL_VERSION,
 } from "./limits.ts";
+import { mustUpdate } from "./must-update.ts";
 import { PeerClock } from "./peer-clock.ts";
 import { faultReason, FaultRefusal } from "./keeper-fault.ts";
+import { REFUSAL_TEXTS, refusalName } from "./refusal.ts";
+import { REFUSAL_WORDING } from "./refusal-wording.ts";
 
 /** The data that a new member needs to create its copy of the store and to find its peers. */
 export interface JoinGrant {
   readonly genesis: Offered;
   readonly peers: readonly sync.PeerAddresses[];
-  /** Whether the newcomer was a member already. Release 0.1 does not report it. */
+  /** Whether the newcomer was a member already. */
   readonly wasMember?: boolean | undefined;
   /**
    * How far the inviter's clock is ahead of the newcomer's; negative if it is behind. undefined if the
@@ -54,8 +55,7 @@ export interface JoinGrant {
 export interface JoinRequestOptions {
   readonly clock: Clock;
   readonly genesisHash: Hash;
-  readonly secret: Uint8Array;
-  /** Sent instead of the secret. */
+  /** Shows that this node has an invite. The secret itself is never sent. */
   readonly proof?: sync.InviteProof | undefined;
   /** Sent instead of an invite. */
   readonly recoveryTag?: Uint8Array | undefined;
@@ -83,10 +83,10 @@ const INVALID_ANSWER = "the inviter sent an invalid answer";
 
 /**
  * Asks the inviter to admit this node. The returned genesis is verified against `genesisHash`. Rejects with
- * the inviter's reason, or with `unavailable`. For a withdrawn invite, the error has `details.invite` set to `withdrawn`.
+ * the inviter's reason, or with `unavailable`. The error has the name of the refusal in `details.refusal`.
  */
 export async function requestJoin(channel: SyncChannel, options: JoinRequestOptions): Promise<JoinGrant> {
-  const { genesisHash, secret, proof, recoveryTag, nodeName, addresses, signal } = options;
+  const { genesisHash, proof, recoveryTag, nodeName, addresses, signal } = options;
   const abort = () => channel.abort();
   const cancel = options.clock.after(JOIN_WAIT_MS, abort);
   signal?.addEventListener("abort", abort);
@@ -95,11 +95,12 @@ export async function requestJoin(channel: SyncChannel, options: JoinRequestOpti
     const request = {
       version: PROTOCOL_VERSION,
       genesisHash,
-      ...(proof === undefined ? { secret } : { secret: new Uint8Array(0), proof }),
+      secret: new Uint8Array(0),
+      ...(proof && { proof }),
       ...(options.sparesInvite === true && { sparesInvite: true }),
       nodeName,
-      // The inviter may run release 0.1.
-      addresses: shortAddresses(addresses),
+      addresses: [...addresses],
+      software: VERSION,
       level: STORE_LEVEL,
       ...(recoveryTag && { recoveryTag }),
       ...(options.phraseTag && { phraseTag: options.phraseTag }),
@@ -186,15 +187,13 @@ async function readReply(frames: Talk["frames"]): Promise<sync.JoinReply> {
   }
 }
 
-function refusal(
-  { code, message }: sync.Refused,
-  fault: sync.KeeperFault | undefined,
-  peer: PubKey,
-): LatticeError {
+function refusal(refused: sync.Refused, fault: sync.KeeperFault | undefined, peer: PubKey): LatticeError {
+  const { code, message } = refused;
   const text = message.slice(0, 500);
   // Another member may have what this keeper lacks.
   if (fault !== undefined) return new LatticeError("unavailable", faultReason(fault, peer, text));
-  const options = isInviteWithdrawn(message) ? { details: { invite: "withdrawn" } } : {};
+  const name = refusalName(refused);
+  const options = name === undefined ? {} : { details: { refusal: name } };
   return new LatticeError(isErrorCode(code) ? code : "permission-denied", text, options);
 }
 
@@ -229,7 +228,6 @@ async function readRequest(frames: Talk["frames"]): Promise<sync.JoinRequest> {
   if (done !== true) {
     const request = decodeBounded(sync.JoinRequest, value, FRAME_FIELD_COUNT_MAX);
     const isValid =
-      request.version === PROTOCOL_VERSION &&
       request.addresses.length <= ADDRESSES_COUNT_MAX &&
       request.addresses.every(({ length }) => length <= ADDRESS_CHARS_MAX);
     if (isValid) return request;
@@ -242,11 +240,13 @@ async function answer(
   grant: (request: sync.JoinRequest) => Promise<JoinGrant>,
 ): Promise<sync.JoinReply> {
   try {
+    if (request.version !== PROTOCOL_VERSION || mustUpdate(request) !== undefined)
+      throw new LatticeError("permission-denied", REFUSAL_TEXTS.level, { details: { refusal: "level" } });
     const { genesis, peers, wasMember, enrol, passkeyBox, fault } = await grant(request);
     const accepted = {
       genesisBody: genesis.body,
       genesisSignature: genesis.signature ?? new Uint8Array(0),
-      peers: readableAddresses(peers, request.level),
+      peers: [...peers],
       ...(wasMember === true && { wasMember }),
       ...(enrol && { enrol }),
       ...(passkeyBox && { passkeyBox }),
@@ -261,7 +261,11 @@ async function answer(
       (code.startsWith("invite-") || code === "permission-denied" || code === "resource-exhausted");
     const refused =
       isTheirs || fault
-        ? { code, message: say(reasonOf(error), REFUSAL_WORDING) }
+        ? {
+            code,
+            message: say(reasonOf(error), REFUSAL_WORDING),
+            ...(details["refusal"] !== undefined && { name: details["refusal"] }),
+          }
         : { code: "unavailable", message: "the inviter cannot admit you now" };
     return { reply: { oneofKind: "refused", refused }, ...(fault && { fault }) };
   }

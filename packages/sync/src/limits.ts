@@ -47,7 +47,10 @@ export const REJECTS_MAX = 64;
 export const REASON_CHARS_MAX = 500;
 export const ADDRESSES_COUNT_MAX = 64;
 export const ADDRESS_CHARS_MAX = 1024;
+/** Raise it only when a frame changes its meaning, because that pauses all devices that are not updated. */
 export const PROTOCOL_VERSION = 1;
+/** No release speaks this version. Each answers it by asking its user to update. */
+export const NO_PROTOCOL_VERSION = 0;
 /** How long to wait for a peer's first frame. */
 export const HELLO_WAIT_MS = 10_000;
 /** How long to wait for a join to complete. */

@@ -7,12 +7,19 @@
  * checkpoints, the two sides are *apart* until one of them switches, which ends the session.
  */
 import { equalBytes, LatticeError, type Clock, type PubKey } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
 import { STORE_LEVEL, type Tip } from "@lattice/kernel";
 import type { Greeting, SharedStore } from "@lattice/kernel/internal";
 import type { sync } from "@lattice/proto";
 import type { Frame } from "./frames.ts";
 import { appendTips, toFrontierFrames } from "./frontier.ts";
-import { APPEAL_OVERLAP_COUNT, HELLO_WAIT_MS, OWN_CHAIN_WAIT_MS, PROTOCOL_VERSION } from "./limits.ts";
+import {
+  APPEAL_OVERLAP_COUNT,
+  HELLO_WAIT_MS,
+  NO_PROTOCOL_VERSION,
+  OWN_CHAIN_WAIT_MS,
+  PROTOCOL_VERSION,
+} from "./limits.ts";
 import type { Outbox } from "./outbox.ts";
 
 const NONE = new Uint8Array(0);
@@ -85,13 +92,14 @@ export class Opening {
     return this.#phase.kind === "catching-up" ? this.#phase.announcedCount : 0;
   }
 
-  start(): void {
+  start(version = PROTOCOL_VERSION): void {
     const { store, outbox, ownMs, send, onSilence } = this.#options;
     const ownGreeting = outbox.feed.greet();
     this.#enter({ kind: "greeting", ownGreeting });
     this.#startTimer(HELLO_WAIT_MS, onSilence);
     const hello = {
-      version: PROTOCOL_VERSION,
+      version,
+      software: VERSION,
       genesisHash: store.genesisHash,
       fingerprint: ownGreeting.fingerprint,
       frontierDigest: ownGreeting.frontierDigest,
@@ -102,6 +110,14 @@ export class Opening {
       ...this.#options.features,
     };
     send({ oneofKind: "hello", hello });
+  }
+
+  /**
+   * Answers the hello of a release that is too old. It would take `Refused` for a lost copy. A hello of another protocol
+   * makes it ask for an update instead, even if that is this node's second one. It then ends the session.
+   */
+  turnAway(): void {
+    this.start(NO_PROTOCOL_VERSION);
   }
 
   async receiveHello(hello: sync.Hello): Promise<void> {

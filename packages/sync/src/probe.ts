@@ -1,5 +1,6 @@
-/** Asks a peer whether it would sync a store with this node, before this node has a copy. Works with all releases. */
+/** Asks a peer whether it would sync a store with this node, before this node has a copy. */
 import { HASH_BYTES, LatticeError, SET_SUM_BYTES, type Hash } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
 import { STORE_LEVEL } from "@lattice/kernel";
 import { sync } from "@lattice/proto";
 import type { SyncChannel } from "./channel.ts";
@@ -22,6 +23,7 @@ export async function probeMembership(
       fingerprint: new Uint8Array(SET_SUM_BYTES),
       frontierDigest: new Uint8Array(HASH_BYTES),
       level: STORE_LEVEL,
+      software: VERSION,
     });
     await channel.send(encodeFrame({ oneofKind: "hello", hello }));
     for await (const frame of channel.frames)

@@ -29,12 +29,12 @@ import type { PeerSoftware, SessionExtension, SessionPort } from "./extension.ts
 import { decodeFrame, encodeFrame, fromBatchFrame, type Frame } from "./frames.ts";
 import { Intake } from "./intake.ts";
 import { isWorthVerifyingAhead } from "./worth-verifying-ahead.ts";
+import { mustUpdate, versionOf } from "./must-update.ts";
 import { Opening } from "./opening.ts";
 import { Outbox, type Outgoing } from "./outbox.ts";
 import { PeerClock } from "./peer-clock.ts";
-import { readRefusal, REMOVED } from "./refusal.ts";
+import { OUTDATED, readRefusal, REMOVED } from "./refusal.ts";
 
-const VERSION = /^\d[\w.+-]{0,31}$/;
 const OPENING: ReadonlySet<Frame["oneofKind"]> = new Set(["hello", "frontier", "batch", "drained"]);
 
 export interface SessionOptions<Given extends SharedStore = Store> {
@@ -43,8 +43,6 @@ export interface SessionOptions<Given extends SharedStore = Store> {
   readonly clock: Clock;
   /** Makes the extensions of the session. Their order is the order of their first frames. */
   extend?(session: SessionPort<Given>): readonly SessionExtension[];
-  /** The version of this software, which the peer shows to people. */
-  readonly version?: string | undefined;
   /** The level of the store; see `OUTDATED`. */
   readonly level?: number;
   /** Puts names in place of the keys in a refusal as removed. */
@@ -72,6 +70,7 @@ export interface SyncResult {
 export type SessionEnd =
   /** `message` describes an error on this side, if there was one. */
   | { readonly kind: "closed"; readonly message?: Reason; readonly isDiskFull?: true }
+  /** The peer has refused this node, or must be updated; see `OUTDATED`. */
   | { readonly kind: "refused"; readonly code: string; readonly message: string }
   /** The peer broke the protocol or sent too many invalid intentions. */
   | { readonly kind: "fault"; readonly message: Reason };
@@ -88,8 +87,12 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
   readonly #active: SessionExtension[];
   readonly #syncWaiters: PromiseWithResolvers<SyncResult>[] = [];
   #end: SessionEnd | undefined;
+  /** Set while a peer that must update reads why. The session then ends like this, whatever follows. */
+  #outdated: SessionEnd | undefined;
   #software: PeerSoftware | undefined;
   #lastHeardMs: number;
+  /** Whether the peer has answered a fingerprint, which it does after all that it had to send. */
+  #isAnswered = false;
   #lastSame: { readonly atMs: number; readonly fingerprint: Uint8Array } | undefined;
 
   constructor(options: SessionOptions<Given>) {
@@ -120,7 +123,6 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
       features: {
         ...Object.fromEntries(this.#extensions.flatMap(({ flag }) => (flag ? [[flag, true]] : []))),
         ...(options.appeal && { appeal: options.appeal }),
-        ...(options.version !== undefined && { software: options.version }),
       },
       onlyReceives: options.onlyReceives === true,
       ownMs: () => this.#peerClock.ownMs,
@@ -179,6 +181,14 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     return this.#opening.isDone;
   }
 
+  /**
+   * Whether all that the peer had at the start has arrived. A live session may still lack writes that the peer has never sent to
+   * anybody, because those follow the opening. Stays true when the session ends.
+   */
+  get isCaughtUp(): boolean {
+    return this.#isAnswered || this.#lastSame !== undefined;
+  }
+
   /** Set if the peer is on another checkpoint. The session then never becomes live. */
   get apart(): SessionPort["apart"] {
     return this.#opening.apart;
@@ -224,7 +234,7 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
   async run(frames: AsyncIterator<Uint8Array>, first?: Frame): Promise<SessionEnd> {
     const writing = this.#write();
     try {
-      this.#opening.start();
+      if (first?.oneofKind !== "hello" || mustUpdate(first.hello) === undefined) this.#opening.start();
       if (first !== undefined) await this.#receive(first);
       await this.#read(frames);
     } catch (error) {
@@ -279,8 +289,9 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
   }
 
   /** The first reason is the one that counts, and is returned. */
-  #finish(end: SessionEnd): SessionEnd {
+  #finish(cause: SessionEnd): SessionEnd {
     if (this.#end !== undefined) return this.#end;
+    const end = this.#outdated ?? cause;
     this.#end = end;
     this.#outbox.close();
     this.#opening.close();
@@ -349,6 +360,7 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
   }
 
   async #receive(frame: Frame): Promise<void> {
+    if (this.#outdated !== undefined) return;
     if (this.#opening.isGreeting && frame.oneofKind !== "hello" && frame.oneofKind !== "refused") {
       throw new LatticeError("invalid-argument", `the peer sent ${frame.oneofKind} before its hello`);
     }
@@ -356,7 +368,7 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     if (this.apart !== undefined && frame.oneofKind !== "refused") return this.#pass(frame);
     switch (frame.oneofKind) {
       case "hello":
-        return this.#opening.receiveHello(frame.hello);
+        return this.#receiveHello(frame.hello);
       case "frontier":
         return this.#opening.receiveFrontier(frame.frontier);
       case "batch": {
@@ -384,6 +396,13 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     }
   }
 
+  #receiveHello(hello: sync.Hello): Promise<void> | void {
+    const message = this.#software === undefined ? mustUpdate(hello) : undefined;
+    if (message === undefined) return this.#opening.receiveHello(hello);
+    this.#outdated = { kind: "refused", code: OUTDATED, message };
+    this.#opening.turnAway();
+  }
+
   #endAsRefused(refused: sync.Refused): void {
     const { level, withNames } = this.#options;
     const { code, message } = readRefusal(refused, level);
@@ -403,8 +422,9 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
   }
 
   #onHello(hello: sync.Hello): void {
-    const { level, schema, timeMs, software: version = "" } = hello;
-    this.#software = { level, schema, ...(VERSION.test(version) && { version }) };
+    const { level, schema, timeMs } = hello;
+    const version = versionOf(hello);
+    this.#software = { level, schema, ...(version !== undefined && { version }) };
     this.#hearTime(timeMs);
     this.#options.onHello?.(this.#software);
     for (const extension of this.#extensions) {
@@ -420,6 +440,7 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     if (!isQuestion) this.#hearTime(timeMs);
     if (isQuestion) this.#outbox.sayFingerprint({ reply: false });
     if (!this.isLive) return;
+    this.#isAnswered ||= !isQuestion;
     if (isQuestion && timeMs !== undefined && this.#peerClock.seemsSet(timeMs)) this.#comparison.ask();
     await this.#comparison.receiveFingerprint(fingerprint, { isAnswer: !isQuestion });
   }

@@ -38,8 +38,8 @@ class Member {
   }
 }
 
-/** With `benIsOld`, Ben does not look at the route, like release 0.5. `others` have tunnels to both and to each other. */
-async function setUp({ keeps = true, benIsOld = false, otherCount = 0 } = {}) {
+/** With `benIgnoresRoute`, Ben does not look at the route. `others` have tunnels to both and to each other. */
+async function setUp({ keeps = true, benIgnoresRoute = false, otherCount = 0 } = {}) {
   const team = new Team(3 + otherCount);
   const { clock } = team;
   const member = async (index: number) => new Member(await team.member(index), team, index);
@@ -64,7 +64,7 @@ async function setUp({ keeps = true, benIsOld = false, otherCount = 0 } = {}) {
   const through = relay.store.author;
   const tunnel = connect(ann.store, ben.store, clock, [
     ann.options(through),
-    ben.options(benIsOld ? undefined : through),
+    ben.options(benIgnoresRoute ? undefined : through),
   ]);
   const wires = [tunnel, ...links].map(({ wire }) => wire);
   for (const [at, other] of others.entries())
@@ -113,7 +113,7 @@ it("a write goes to the relay and from there, at once, and never through the tun
 
 it.each([
   ["a relay that lacks the store", { keeps: false }],
-  ["a peer of release 0.5", { benIsOld: true }],
+  ["a peer that ignores the route", { benIgnoresRoute: true }],
 ])("%s leaves the tunnel in use", async (_, options) => {
   const { ann, ben, faults, write, agree } = await setUp(options);
   faults.withholds = true;
@@ -229,7 +229,7 @@ it("a wait uses the tunnel although the relay has confirmed the write", async ()
 });
 
 it("a wait sends nothing twice through a tunnel that is in use", async () => {
-  const { ann, tunnel, pass, write } = await setUp({ benIsOld: true });
+  const { ann, tunnel, pass, write } = await setUp({ benIgnoresRoute: true });
   await write(ann);
   ann.receipts.hurry();
   await pass(0);

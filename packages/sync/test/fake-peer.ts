@@ -1,5 +1,5 @@
 /** A peer controlled by the test: it sends any frames, and can stop reading. */
-import type { Store } from "@lattice/kernel";
+import { STORE_LEVEL, type Store } from "@lattice/kernel";
 import { SET_SUM_BYTES, type PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import { start } from "../../../test/harness/stores/sessions.ts";
@@ -86,7 +86,7 @@ export function helloOf(store: Store, fields: Partial<sync.Hello> = {}): Frame {
     genesisHash: store.genesisHash,
     fingerprint: store.log.head.setSum.encode(),
     frontierDigest: store.log.frontierDigest(),
-    level: 0,
+    level: STORE_LEVEL,
     schema: 0,
     ...fields,
   };

@@ -31,7 +31,8 @@ async function stalledReceiver() {
   await receive();
   await intake.saved;
   flush = disk.promise;
-  const confirmedSeq = () => store.durableTips().find(({ author }) => equalBytes(author, sender.author))?.seq;
+  const confirmedSeq = () =>
+    store.history.durableTips().find(({ author }) => equalBytes(author, sender.author))?.seq;
   return { onTaken, intake, disk, errors, receive, confirmedSeq };
 }
 

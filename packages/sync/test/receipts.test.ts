@@ -93,7 +93,8 @@ describe("receipts", () => {
   it("leave out writes that wait for the disk", async () => {
     let flushed = Promise.resolve();
     const { store, receipts } = await memberOf(new Team(2), 1, { disk: () => flushed });
-    await store.beginSession();
+    store.replica.withheld.countSession(1);
+    await store.history.unsent.release();
     for (const key of ["first", "second"]) {
       const before = store.log.tips();
       const disk = Promise.withResolvers<void>();

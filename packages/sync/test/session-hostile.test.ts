@@ -181,7 +181,7 @@ describe("a peer that breaks the protocol", () => {
     const fake = peer();
     await fake.say({
       oneofKind: "refused",
-      refused: { code: "permission-denied", message: "no ".repeat(10_000) },
+      refused: { code: "permission-denied", message: "no ".repeat(10_000), level: 4 },
     });
     const end = await fake.ended;
     expect(end.kind).toBe("refused");
@@ -464,7 +464,7 @@ describe("a frontier", () => {
     await fake.say(
       frontier([
         { author: own, seq: 1000, id: idOf(1) },
-        { author: own, seq: store.replica.ownTip().seq, id: idOf(2) },
+        { author: own, seq: store.replica.ownChain.tip().seq, id: idOf(2) },
       ]),
     );
     await fake.rest();
@@ -623,7 +623,7 @@ describe("a full disk", () => {
     const ends = await first.end();
     expect(ends.map(({ kind }) => kind)).toEqual(["closed", "closed"]);
     expect(ends[1]).toEqual({ kind: "closed", message, isDiskFull: true });
-    expect(full.isDiskFull).toBe(true);
+    expect(full.gate.find("disk-full")).toBeDefined();
     isFull = false;
     const second = connect(store, full, team.clock);
     await atRest(second.wire);

@@ -1,42 +1,67 @@
-import { describe, expect, it } from "vitest";
+import { VERSION } from "@lattice/model/internal/version";
+import { sync } from "@lattice/proto";
+import { SET_SUM_BYTES } from "@lattice/model";
+import { expect, it, vi } from "vitest";
 import { Team } from "../../../test/harness/stores/team.ts";
-import { addresses } from "../src/index.ts";
+import { Wire } from "../../../test/harness/stores/wire.ts";
+import { OUTDATED, serveJoin } from "../src/index.ts";
 import { FakePeer } from "./fake-peer.ts";
 
-const short = "/ip4/192.0.2.7/tcp/4001";
-const long = `/dns4/${"x".repeat(300)}/tcp/4001`;
+/** What the nodes of releases 0.1, 0.2 and 0.5, and the pages of release 0.3, say about themselves. */
+const TOO_OLD = [
+  { level: 0 },
+  { level: 1, software: "0.1.0" },
+  { level: 4, software: "0.5.0" },
+  { level: 3 },
+];
 
-async function greet(hello: { level: number; schema: number }) {
+async function greet(hello: Partial<sync.Hello>) {
   const team = new Team(2);
-  const store = await team.member(0);
-  const heard: unknown[] = [];
-  const owner = store.replica.self;
-  const other = team.signers[1]!.publicKey;
-  const list = [
-    { peer: owner, addresses: [short, long] },
-    { peer: other, addresses: [long] },
-  ];
-  const fake = new FakePeer(store, team.clock, other, {
-    extend: (session) => [addresses(session, { list: () => list, learn: () => {} })],
-    onHello: (software) => heard.push(software),
-  });
-  await fake.hello(hello);
+  const onHello = vi.fn<() => void>();
+  const fake = new FakePeer(await team.member(0), team.clock, team.signers[1]!.publicKey, { onHello });
+  await fake.hello({ ...hello, fingerprint: new Uint8Array(SET_SUM_BYTES) });
+  await fake.say({ oneofKind: "frontier", frontier: { tips: [], last: true } });
   await fake.rest();
-  const told = fake.heard.flatMap((frame) => (frame.oneofKind === "addresses" ? frame.addresses.peers : []));
   fake.session.close();
-  await fake.ended;
-  return { heard, addresses: told.map((each) => each.addresses) };
+  return { heard: fake.heard, end: await fake.ended, onHello };
 }
 
-describe("the version of a peer's software", () => {
-  it("is in its hello, and old versions get no address that they would reject", async () => {
-    expect(await greet({ level: 0, schema: 0 })).toEqual({
-      heard: [{ level: 0, schema: 0 }],
-      addresses: [[short]],
+it.each([{ software: "0.6.0" }, {}, { software: VERSION }, { software: "9.0.0" }])(
+  "a peer with the hello %j syncs, and learns this node's version",
+  async (hello) => {
+    const { heard, end } = await greet(hello);
+    expect(heard[0]).toMatchObject({ hello: { version: 1, software: VERSION } });
+    expect(heard.map(({ oneofKind }) => oneofKind)).toContain("drained");
+    expect(end).toEqual({ kind: "closed" });
+  },
+);
+
+it.each(TOO_OLD)(
+  "a peer with the hello %j gets a hello of another protocol, and nothing else",
+  async (hello) => {
+    const { heard, end, onHello } = await greet(hello);
+    expect(heard).toMatchObject([{ hello: { version: 1 } }, { hello: { version: 0 } }]);
+    expect(end).toEqual({
+      kind: "refused",
+      code: OUTDATED,
+      message: expect.stringContaining("after an update"),
     });
-    expect(await greet({ level: 1, schema: 3 })).toEqual({
-      heard: [{ level: 1, schema: 3 }],
-      addresses: [[short, long], [long]],
+    expect(onHello).not.toHaveBeenCalled();
+  },
+);
+
+it.each([...TOO_OLD, { level: 4, version: 2 }])(
+  "a newcomer with %j is told to update, and not admitted",
+  async (fields) => {
+    const { clock, signers } = new Team(2);
+    const [member, newcomer] = new Wire(signers[0]!.publicKey, signers[1]!.publicKey).ends;
+    const serving = serveJoin(member, { clock, grant: () => Promise.reject(new Error("not to be asked")) });
+    await newcomer.send(sync.JoinRequest.toBinary(sync.JoinRequest.create({ version: 1, ...fields })));
+    const { value } = await newcomer.frames[Symbol.asyncIterator]().next();
+    expect(sync.JoinReply.fromBinary(value as Uint8Array).reply).toMatchObject({
+      refused: { code: "permission-denied", name: "level" },
     });
-  });
-});
+    newcomer.abort();
+    await serving;
+  },
+);

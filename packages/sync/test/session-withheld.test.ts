@@ -48,7 +48,7 @@ describe("a write that is too far ahead of the peers' clocks", () => {
     await atRest(wire);
     expect(sides[0].session.sent).toBe(0);
     for (const each of [team.clock, clock]) each.jump(HOUR_MS);
-    await hers.release();
+    await hers.history.unsent.release();
     await atRest(wire);
     expect(stateOf(his)).toBe(stateOf(hers));
     expect(sides[0].session.sent).toBe(3);

@@ -21,7 +21,9 @@ import { weaver } from "@lattice/proto";
 import { damagedState } from "@lattice/store";
 import { agreedNow } from "./agreed.ts";
 import { keyInviteId } from "./invite-proof.ts";
-import { NAME_BYTES_MAX } from "./limits.ts";
+import { isNameTooLong } from "./is-name-too-long.ts";
+import { markUsed } from "./mark-used.ts";
+import { applyInvite } from "./old/invites.ts";
 import { mayAdminister, Role } from "./roles.ts";
 import {
   CHILD,
@@ -105,24 +107,6 @@ export function applyOp(table: Rows, at: SystemOpAt, author: Authority): VoidRea
   }
 }
 
-function applyInvite(table: Rows, at: SystemOpAt, invite: weaver.Invite, role: Role): VoidReason | "" {
-  if (!mayAdminister(role)) return VoidReason.inviteByNonAdmin;
-  if (invite.role > role || invite.role < Role.READER) return VoidReason.inviteAboveOwnRole;
-  if (invite.secretHash.length !== 32) return VoidReason.inviteMalformed;
-  const key = concatBytes(INVITE, invite.secretHash);
-  if (table.has(key)) return VoidReason.inviteExists;
-  const row = {
-    role: invite.role,
-    expiresMs: invite.expiresMs,
-    inviter: at.author,
-    usedBy: new Uint8Array(),
-    revoked: false,
-    users: [],
-  };
-  table.put(key, weaver.InviteRow.toBinary(row));
-  return "";
-}
-
 function applyUninvite(table: Rows, at: SystemOpAt, uninvite: weaver.Uninvite, role: Role): VoidReason | "" {
   const key = concatBytes(INVITE, uninvite.secretHash);
   const stored = table.get(key);
@@ -179,36 +163,12 @@ export function faultOfAdmit(admit: weaver.Admit, role: Role, { isByOwn = false 
   if (!isByOwn && !mayAdminister(role)) return VoidReason.admitByNonAdmin;
   if (admit.role > role || admit.role < Role.READER) return VoidReason.admitAboveOwnRole;
   if (!isIdentityKey(admit.member)) return VoidReason.admitBadKey;
-  return tooLong(admit.name) ? VoidReason.nameTooLong : "";
-}
-
-/** Records a redemption. One that does not count only gets its member witnessed. */
-export function applyRedeem(
-  table: Rows,
-  { id, author }: SystemOpAt,
-  { counts, ...redeem }: weaver.Redeem & { readonly counts: boolean },
-): void {
-  const key = concatBytes(MEMBER, redeem.member);
-  const grants = [{ id, role: Role.READER, by: author }];
-  if (!table.has(key))
-    table.put(key, weaver.MemberRow.toBinary({ grants, name: tooLong(redeem.name) ? "" : redeem.name }));
-  if (counts) markUsed(table, redeem);
-}
-
-function markUsed(table: Rows, admit: weaver.Admit | weaver.Redeem): void {
-  if (admit.secretHash.length === 0) return;
-  const key = concatBytes(INVITE, admit.secretHash);
-  const stored = table.get(key);
-  if (stored === undefined) return;
-  const row = parse(weaver.InviteRow, stored);
-  if (row.usedBy.length > 0 || row.users.some((each) => equalBytes(each, admit.member))) return;
-  const use = row.uses === undefined ? { usedBy: admit.member } : { users: [...row.users, admit.member] };
-  table.put(key, weaver.InviteRow.toBinary({ ...row, ...use }));
+  return isNameTooLong(admit.name) ? VoidReason.nameTooLong : "";
 }
 
 function applyChildAdd(table: Rows, at: SystemOpAt, child: weaver.ChildAdd, role: Role): VoidReason | "" {
   if (!mayAdminister(role)) return VoidReason.childByNonAdmin;
-  if (tooLong(child.alias)) return VoidReason.nameTooLong;
+  if (isNameTooLong(child.alias)) return VoidReason.nameTooLong;
   const genesis = decodeIntention(child.genesisBody);
   if (typeof genesis === "string" || !isGenesis(genesis) || !isIdentityKey(genesis.author))
     return VoidReason.childMalformed;
@@ -224,7 +184,7 @@ function applyChildAdd(table: Rows, at: SystemOpAt, child: weaver.ChildAdd, role
 
 function applySetName(table: Rows, { name }: weaver.SetName, role: Role): VoidReason | "" {
   if (!mayAdminister(role)) return VoidReason.nameByNonAdmin;
-  if (tooLong(name)) return VoidReason.nameTooLong;
+  if (isNameTooLong(name)) return VoidReason.nameTooLong;
   table.put(NAME_KEY, utf8(name));
   return "";
 }
@@ -233,7 +193,7 @@ function applySetMemberName(table: Rows, at: SystemOpAt, { name }: weaver.SetMem
   const key = concatBytes(MEMBER, at.author);
   const stored = table.get(key);
   if (stored === undefined) return VoidReason.nameByNonMember;
-  if (tooLong(name)) return VoidReason.nameTooLong;
+  if (isNameTooLong(name)) return VoidReason.nameTooLong;
   table.put(key, weaver.MemberRow.toBinary({ ...parse(weaver.MemberRow, stored), name }));
   return "";
 }
@@ -243,7 +203,7 @@ function applySetPersonName(
   person: Uint8Array,
   { name }: weaver.SetMemberName,
 ): VoidReason | "" {
-  if (tooLong(name)) return VoidReason.nameTooLong;
+  if (isNameTooLong(name)) return VoidReason.nameTooLong;
   table.put(concatBytes(PERSON_NAME, person), utf8(name));
   return "";
 }
@@ -279,8 +239,4 @@ function applySetStatus(
     return VoidReason.destroyed;
   table.put(key, weaver.StatusRow.toBinary({ status, id, by: author }));
   return "";
-}
-
-function tooLong(name: string): boolean {
-  return utf8(name).length > NAME_BYTES_MAX;
 }

@@ -1,4 +1,4 @@
-export { decodeInviteToken, encodeInviteToken, type InviteHelper, type InviteToken } from "./invite-token.ts";
+export { decodeInviteToken, encodeInviteToken, type InviteToken } from "./invite-token.ts";
 export {
   agreedAt,
   agreedNow,
@@ -20,10 +20,9 @@ export {
   needsRefold,
   refold,
   type FoldContext,
-  type Folded,
   type GenesisAt,
 } from "./fold.ts";
-export { hasSkippedOps } from "./compat/skipped-ops.ts";
+export { hasSkippedOps } from "./old/skipped-ops.ts";
 export {
   inviteId,
   inviteKey,
@@ -68,7 +67,6 @@ export {
   rankOf,
   type Rank,
   remainingRole,
-  RevocationKind,
   roleOfSystemOp,
   roleOfWrite,
   tipsOfWrites,
@@ -76,4 +74,4 @@ export {
   type ChainPosition,
   type Standing,
 } from "./standing.ts";
-export { SystemState, type Child, type InviteState, type Member, type RoleChange } from "./system-state.ts";
+export { SystemState, type Child, type InviteState, type Member } from "./system-state.ts";

@@ -27,20 +27,20 @@ import {
   defined,
   equalBytes,
   idHash,
-  isIdentityKey,
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { isSoundCut, type Ancestry } from "./ancestry.ts";
 import { faultOfAdmit, type Authority, type SystemOpAt } from "./apply-op.ts";
-import { verifyInviteProof } from "./invite-proof.ts";
 import { NONCE_BYTES } from "./limits.ts";
+import { isEnrolment } from "./old/level-3-invites.ts";
+import { Redemptions } from "./old/redemptions.ts";
 import type { Affiliations } from "./people/affiliations.ts";
 import { KeyKind } from "./people/consent.ts";
 import { isAimedAt, topOf, type Revoker } from "./may-revoke.ts";
 import { isNamedIn, revocationName, verifyNotice } from "./revocation.ts";
-import { mayAdminister, mayWrite, Role } from "./roles.ts";
+import { mayAdminister, Role } from "./roles.ts";
 import {
   holds,
   inviteTerm,
@@ -114,8 +114,7 @@ class Settlement implements SettledMembers {
   readonly #endings = new Map<string, Ending>();
   readonly #names = new Set<string>();
   readonly #endingsByMember = new Map<string, Ending[]>();
-  /** The invites that any writer can redeem, by the hash of their secret. */
-  readonly #invites = new Map<string, { id: IntentionId; key: Uint8Array }>();
+  readonly #redemptions: Redemptions;
   readonly verdicts = new Map<string, VoidReason | "">();
 
   constructor(
@@ -129,6 +128,7 @@ class Settlement implements SettledMembers {
     const { creator, ops, steps, ignored } = options;
     this.#ancestry = options.ancestry;
     this.#people = options.people;
+    this.#redemptions = new Redemptions(idHash(creator.id));
     this.#opsByAuthor = Map.groupBy(ops, ({ author }) => bytesKey(author));
     for (const step of steps) {
       if (ignored.has(bytesKey(step.id))) this.verdicts.set(bytesKey(step.id), VoidReason.lastOwner);
@@ -146,7 +146,7 @@ class Settlement implements SettledMembers {
     });
     const ids = [creator, ...ops].map((each) => bytesKey(each.id));
     for (const role of [Role.OWNER, Role.ADMIN, Role.WRITER, Role.READER]) {
-      if (role === Role.READER) for (const at of ops) this.#judgeRedemption(at, creator);
+      if (role === Role.READER) for (const at of ops) this.#judgeRedemption(at);
       for (const key of mayAdminister(role) || this.#people !== undefined ? ids : []) {
         const grant = this.#grants.get(key);
         if (grant !== undefined && grant.role >= role) this.#judgeOpsUnder(grant, role);
@@ -198,11 +198,13 @@ class Settlement implements SettledMembers {
     for (const at of ops) {
       const { op } = at.op;
       if (this.#grants.has(bytesKey(at.id)) || !holds(term, role, this.#ancestry.positionOf(at.id))) continue;
-      if (grant.kind === KeyKind.INVITE && !this.#isEnrolment(at, grant)) continue;
+      if (grant.kind === KeyKind.INVITE && !isEnrolment(this.#people?.consentIn(at.id), grant.person))
+        continue;
       if (op.oneofKind === "revoke") this.#judgeRevocation(at, op.revoke, under);
       else if (compareBytes(at.id, grant.id) < 0) continue;
       else if (op.oneofKind === "admit") this.#judgeAdmission(at, op.admit, under);
-      else if (op.oneofKind === "invite" && mayAdminister(role)) this.#noteInvite(at, op.invite);
+      else if (op.oneofKind === "invite" && mayAdminister(role))
+        this.#redemptions.noteInvite(at.id, op.invite);
     }
   }
 
@@ -229,14 +231,6 @@ class Settlement implements SettledMembers {
     }
   }
 
-  /** A closing keeps a whole use, so that must not hide another invite, a stranger or a revocation. */
-  #isEnrolment({ id }: SystemOpAt, invite: Grant): boolean {
-    const consent = this.#people?.consentIn(id);
-    return (
-      consent !== undefined && consent.kind !== KeyKind.INVITE && equalBytes(consent.person, invite.person)
-    );
-  }
-
   #judgeAdmission({ id, author }: SystemOpAt, admit: weaver.Admit, under: Grant): void {
     const { member } = admit;
     const { person = member, kind } = this.#people?.consentIn(id) ?? {};
@@ -248,12 +242,6 @@ class Settlement implements SettledMembers {
     // Only admins lift revocations.
     const after = (mayAdminister(under.role) && admit.after) || NOTHING;
     this.#addGrant({ id, role: Math.min(admit.role, under.role), by: author, member, after, person, kind });
-  }
-
-  #noteInvite({ id }: SystemOpAt, { key, role, secretHash }: weaver.Invite): void {
-    const hash = bytesKey(secretHash);
-    if (key !== undefined && role <= Role.WRITER && !this.#invites.has(hash))
-      this.#invites.set(hash, { id, key });
   }
 
   /** Within a person, it also counts under a later grant. Otherwise a promotion would bring back a removed device. */
@@ -296,13 +284,11 @@ class Settlement implements SettledMembers {
   }
 
   /** Writers redeem, and make readers. So these are judged between the two. */
-  #judgeRedemption({ id, author, op: { op } }: SystemOpAt, creator: Creator): void {
+  #judgeRedemption({ id, author, op: { op } }: SystemOpAt): void {
     if (op.oneofKind !== "redeem") return;
-    const { member, secretHash, proof } = op.redeem;
-    const invite = this.#invites.get(bytesKey(secretHash));
-    if (invite === undefined || compareBytes(invite.id, id) > 0 || !isIdentityKey(member)) return;
-    if (!mayWrite(roleOfSystemOp(this.standingOf(author), this.#ancestry.positionOf(id)))) return;
-    if (!verifyInviteProof(invite.key, proof, { genesisHash: idHash(creator.id), member })) return;
+    const { member } = op.redeem;
+    const role = roleOfSystemOp(this.standingOf(author), this.#ancestry.positionOf(id));
+    if (!this.#redemptions.counts(id, op.redeem, role)) return;
     this.verdicts.set(bytesKey(id), "");
     this.#addGrant({ id, role: Role.READER, by: author, member, after: NOTHING, person: member });
   }

@@ -84,6 +84,7 @@ export class SystemState implements RoleSource {
     people?: People | false;
     invites?: readonly InviteState[];
     firstCuts?: readonly FirstCut[];
+    childrenByName?: Map<string, readonly Child[]>;
   };
   readonly #opsCache: () => { hasCircleNotes?: boolean } = versioned(
     () => this.opsVersion(),
@@ -243,7 +244,9 @@ export class SystemState implements RoleSource {
       const founder = this.#member(grants[0]!.by as PubKey);
       const use = founder?.standing.terms.length === 0 ? founder.grants[0]! : undefined;
       const isEnrolment =
-        use && this.isTicket(use.by as PubKey) && this.kindOf(founder!.key) === KeyKind.RECOVERY;
+        use &&
+        this.kindOf(use.by as PubKey) === KeyKind.INVITE &&
+        this.kindOf(founder!.key) === KeyKind.RECOVERY;
       return toChange(isEnrolment ? use : grants[0]!, "cut");
     }
     const revocation = term.revocations.find(({ role }) => role === known.role);
@@ -324,6 +327,18 @@ export class SystemState implements RoleSource {
       alias: this.openName(row.alias),
       genesisHash: suffix as Hash,
     }));
+  }
+
+  /** Like `children`, for those that were created with one name. It is cached, so each write can ask. */
+  childrenNamed(name: string): readonly Child[] {
+    const byName = (this.#cache().childrenByName ??= new Map());
+    const known = byName.get(name);
+    if (known !== undefined) return known;
+    const rows = this.#rows(CHILD, weaver.ChildRow);
+    const named = this.children().filter(({ alias }) => alias === name);
+    // An encrypted name is empty until its key arrives, and the table does not change then.
+    if (rows.every(({ row }) => row.alias === "" || this.openName(row.alias) !== "")) byName.set(name, named);
+    return named;
   }
 
   child(genesisHash: Hash): weaver.ChildRow | undefined {

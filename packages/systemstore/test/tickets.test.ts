@@ -170,6 +170,9 @@ it("a device whose enrolment is cut was last changed by the ticket, not by its r
   const enrolled = (kind: string): string =>
     `${TICKET} ann close token keeps=nothing; token use key writer person=key ${kind}; key admit cy writer person=key`;
   expect([enrolled("kind=recovery"), enrolled("")].map(admitterOf)).toEqual(["token", "key"]);
+  const ofRemovedAdmin = `ann admit dan admin; dan admit token writer person=token kind=invite uses=1
+    ann revoke dan none keeps=nothing; token use key writer person=key kind=recovery; key admit cy writer person=key`;
+  expect(admitterOf(ofRemovedAdmin)).toBe("token");
 });
 
 it("a write counts for the people in which its author may write", () => {

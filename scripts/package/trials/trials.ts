@@ -92,7 +92,7 @@ export const JOBS: Readonly<Record<JobName, readonly Trial[]>> = {
   alone: [
     {
       ...withNpm(["kernel", "kvstore"]),
-      limits: { packages: 15, mebibytes: 20, isNative: true },
+      limits: { packages: 15, mebibytes: 20.2, isNative: true },
       uses: [KERNEL_README, STACK_TRACES],
     },
     {

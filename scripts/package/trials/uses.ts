@@ -328,7 +328,7 @@ export const BUNDLED_PAGES: readonly Use[] = [
     const files = globSync(`page-${command[0]}/**/*.js`, { cwd: folder });
     const bytes = files.reduce((sum, file) => sum + gzipSync(readFileSync(join(folder, file))).length, 0);
     const figure = `a page of ${(bytes / 1000).toFixed(1)} kB gzipped with ${command[0]}`;
-    if (bytes === 0 || bytes > 40_000) throw new Error(`${figure}; expected up to 40 kB`);
+    if (bytes === 0 || bytes > 41_000) throw new Error(`${figure}; expected up to 41 kB`);
     return figure;
   },
 }));

@@ -57,7 +57,7 @@ it.skipIf(isMissing)("nodes and programs use a keeper that has only Caddy's addr
   const photo = join(temporaryDirectory(), "photo");
   const content = "0123456789".repeat(300_000);
   writeFileSync(photo, content);
-  await ann.answer("person", "create", "ann", "--save-phrase", phrase);
+  await ann.answer("account", "save", "--name", "ann", "--save-phrase", phrase);
   await ann.answer("store", "create", "team", "--root", "--encrypt");
   await ann.answer("keeper", "add", token);
   await ann.answer("put", "photo", `@${photo}`);
@@ -68,12 +68,12 @@ it.skipIf(isMissing)("nodes and programs use a keeper that has only Caddy's addr
   await ann.answer("store", "wait", "keeper");
   await ann.stop();
 
-  await ben.answer("join", invite);
+  await ben.answer("team", "join", invite);
   expect((await ben.run(["get", "photo"])).out === content).toBe(true);
   await caddy.end("SIGKILL");
   await server.startCaddy();
   await ben.answer("put", "answer", "yes", "--wait", "keeper");
-  await tablet.answer("person", "recover", link, "--phrase-file", phrase);
+  await tablet.answer("team", "join", link, "--phrase-file", phrase);
   expect(await tablet.answer("get", "answer")).toBe("yes");
   // A keeper behind a proxy relays, but cannot help to open a hole. Either member may be the first to find that out.
   await until(async () =>

@@ -34,9 +34,11 @@ describe("a node that is killed while it is busy", () => {
         rmSync(join(sink.dataDirectory, name), { recursive: true, force: true });
       }
       await sink.start();
-      cutOff += Number(await killDuring(sink, ["join", token], { store, change: 1 + below(20) }));
+      // The kill must hit the join, and not the creation of the account before it.
+      await sink.answer("account", "save");
+      cutOff += Number(await killDuring(sink, ["team", "join", token], { store, change: 1 + below(20) }));
       await sink.start();
-      await sink.answer("join", token);
+      await sink.answer("team", "join", token);
       await expectConverged(source, sink);
     }
     await expectVerified(sink);
@@ -45,7 +47,7 @@ describe("a node that is killed while it is busy", () => {
   it("loses nothing if it was rebuilding a store", async () => {
     const below = seededRandom(SEED);
     await sink.start();
-    await sink.answer("join", token);
+    await sink.answer("team", "join", token);
     let cutOff = 0;
     for (let round = 1; round <= ROUNDS || cutOff === 0; round++) {
       cutOff += Number(await killDuring(sink, ["store", "rebuild"], { store, change: 1 + below(40) }));

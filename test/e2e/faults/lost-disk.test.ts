@@ -5,21 +5,21 @@ import { expectSame, startNode, withIdentityOf } from "../../harness/daemons/ind
 it("the only owner returns with the link of a reader, and is the owner again", async () => {
   const [ann, ben, stranger] = await Promise.all([startNode(), startNode(), startNode()]);
   await ann.answer("node", "set-name", "ann");
-  await ann.answer("store", "create", "--root");
+  await ann.createWithoutAccount();
   await ann.answer("put", "before", "1");
-  await ben.answer("join", await ann.answer("peer", "invite", "--role", "reader"));
+  await ben.joinWithoutAccount(await ann.answer("peer", "invite", "--role", "reader"));
   expect(await ben.answer("node", "doctor")).toContain("ann is the only owner");
   const link = await ben.answer("peer", "link");
   await ann.kill();
-  expect(await stranger.run(["join", link])).toMatchObject({
+  expect(await stranger.run(["team", "join", link])).toMatchObject({
     code: 1,
     err: expect.stringMatching(/only for members.*node identity import/),
   });
 
   const back = await withIdentityOf(ann);
-  await back.answer("join", link);
+  await back.answer("team", "join", link);
   expect(await back.answer("get", "before")).toBe("1");
-  await ben.answer("join", await back.answer("peer", "invite", "--role", "owner"));
+  await ben.joinWithoutAccount(await back.answer("peer", "invite", "--role", "owner"));
   await expectSame(back, ben);
   expect(await ben.answer("node", "doctor")).not.toMatch(/only owner|fork/);
   const { version } = await ben.json<{ version: string }>("node", "status");

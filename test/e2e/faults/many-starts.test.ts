@@ -27,6 +27,7 @@ const owners = {
     words: () => ["--daemon"],
     files: [
       ...[
+        ".gitignore",
         "command.sock",
         "handles.sock",
         "identity.key",
@@ -42,7 +43,7 @@ const owners = {
       ...["cluster", "start", "--name", "n1", "--data", directory],
       ...["--client", client!, "--peer", peer!, "--initial", `n1=${peer}`],
     ],
-    files: ["LOCK", "LOCK.held", "cluster.json", "log", "state"],
+    files: [".gitignore", "LOCK", "LOCK.held", "cluster.json", "log", "state"],
   },
 };
 

@@ -1,6 +1,6 @@
 /** A failed start prints a one-line error and leaves the directory unchanged. */
 import { once } from "node:events";
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
@@ -29,18 +29,6 @@ async function expectNothingLeft(words: readonly string[], ...says: string[]): P
   expectRefusal(await newNode({ ...IN_PROCESS, directory: data }).run([...words, "--data", data]), ...says);
   expect(readdirSync(data)).toEqual(["lost+found"]);
 }
-
-it("a node does not start if its path is too long for a socket, and creates no directory", async () => {
-  const data = join(temporaryDirectory(), "long".repeat(30));
-  const bytes = `${join(data, "lattice.sock").length}`;
-  expectRefusal(
-    await newNode({ directory: data }).run(["--daemon"]),
-    "the maximum is 107",
-    bytes,
-    "shorter path",
-  );
-  expect(existsSync(data)).toBe(false);
-});
 
 it("a node that cannot listen or load a store type leaves no files behind", async () => {
   await expectNothingLeft(["--daemon", "--listen", "0.0.0.1"], "cannot listen on 0.0.0.1");

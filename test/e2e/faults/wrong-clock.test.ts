@@ -47,7 +47,7 @@ async function startNamed(name: string, aheadMs?: number): Promise<Machine> {
 async function startBoth(): Promise<[Machine, Machine]> {
   const [ann, ben] = await Promise.all([startNamed("ann"), startNamed("ben")]);
   await ann.node.answer("store", "create", "notes", "--root");
-  await ben.node.answer("join", await ann.node.answer("peer", "invite"));
+  await ben.node.answer("team", "join", await ann.node.answer("peer", "invite"));
   return [ann, ben];
 }
 
@@ -68,7 +68,10 @@ describe("a clock that is ahead", () => {
     expect(await ann.node.answer("store", "status")).toContain("ahead of ben's");
     expect((await ann.node.run(["node", "doctor"])).out).toContain("ahead of ben's");
     const synced = await ann.node.run(["store", "sync"]);
-    expect([synced.code, synced.err]).toEqual([0, expect.stringContaining("ahead of ben's")]);
+    expect([synced.code, synced.err]).toEqual([
+      1,
+      expect.stringMatching(/ahead of ben's[^]*not in sync: .*dated ahead/),
+    ]);
     expect((await ben.node.run(["get", "k"])).code).toBe(1);
 
     ann.setClock(0);
@@ -89,10 +92,10 @@ describe("a store that was created by a clock one year ahead", () => {
     await ann.node.answer("put", "k", "1");
     ann.setClock(0);
     expect((await ann.node.run(["put", "k", "2"])).err).toContain("store copy makes a new store");
-    const refused = await ben.node.run(["join", await ann.node.answer("peer", "invite")]);
+    const refused = await ben.node.run(["team", "join", await ann.node.answer("peer", "invite")]);
     expect([refused.code, refused.err]).toEqual([1, expect.stringContaining("store copy")]);
     const copy = await ann.node.answer("store", "copy", "notes 2");
-    await ben.node.answer("join", await ann.node.answer("peer", "invite", "--store", copy));
+    await ben.node.answer("team", "join", await ann.node.answer("peer", "invite", "--store", copy));
     expect(await ben.node.run(["get", "k"])).toEqual({ code: 0, out: "2\n", err: "" });
   });
 });
@@ -103,14 +106,15 @@ describe("a clock that is behind", () => {
     await ann.node.answer("store", "create", "notes", "--root");
     await ann.node.answer("put", "k", "1");
     const ben = await startNamed("ben", -HOUR_MS);
-    const joined = await ben.node.run(["join", await ann.node.answer("peer", "invite")]);
+    const joined = await ben.node.run(["team", "join", await ann.node.answer("peer", "invite")]);
     expect([joined.code, joined.err]).toEqual([0, expect.stringMatching(/warning: .* behind/)]);
     const refused = await ben.node.run(["put", "k", "2"]);
     expect([refused.code, refused.err]).toEqual([1, expect.stringContaining("correct it to use the store")]);
 
     ben.setClock(0);
     // If two clocks differ, neither node knows which one is wrong.
-    await ann.node.answer("store", "sync");
+    // A sync fails, and says to repeat it, until Ben's node has noticed the correction.
+    await until(() => ann.node.answer("store", "sync"));
     await ben.node.answer("store", "sync");
     expect(await ben.node.run(["get", "k"])).toEqual({ code: 0, out: "1\n", err: "" });
     expect(await ben.node.run(["put", "k", "2"])).toEqual({ code: 0, out: "", err: "" });

@@ -142,14 +142,14 @@ describe("a contributed store type", () => {
     await Promise.all([alice.start("--types", counter), bob.start("--types", counter)]);
     await alice.answer(...create);
     await alice.answer("increment", "5");
-    await bob.answer("join", await alice.answer("peer", "invite"));
+    await bob.answer("team", "join", await alice.answer("peer", "invite"));
     await bob.answer("increment", "10");
     await expectSame(alice, bob);
     expect(await alice.answer("get")).toBe("15");
 
     await carol.answer("store", "create", "notes", "--root");
     await carol.answer("put", "a", "1", "--store", "notes");
-    const joining = await carol.run(["join", await alice.answer("peer", "invite")]);
+    const joining = await carol.run(["team", "join", await alice.answer("peer", "invite")]);
     expect(joining.code).toBe(1);
     expect(joining.err).toMatch(/^error: joined, but the store is not open: .*--types MODULE[^\n]*\n$/m);
     const listed = () => carol.answer("store", "list");
@@ -180,7 +180,7 @@ describe("a contributed store type", () => {
     const bob = await startNode();
     await alice.start("--types", counter);
     const parent = await alice.answer("store", "create", "--root");
-    await bob.answer("join", await alice.answer("peer", "invite"));
+    await bob.answer("team", "join", await alice.answer("peer", "invite"));
     const child = await alice.answer("store", "create", "score", "--type", "example:counter");
     await alice.answer("increment", "3", "--store", child);
     await bob.answer("store", "sync", "--store", parent);

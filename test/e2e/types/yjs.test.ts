@@ -22,7 +22,7 @@ async function startPair(role: string): Promise<[Daemon, Daemon]> {
   const bob = newNode();
   await Promise.all([ann.start(...TYPES, "--web", "0"), bob.start(...TYPES)]);
   await ann.answer("store", "create", "docs", "--root", "--type", "lattice:yjs");
-  await bob.answer("join", await ann.answer("peer", "invite", "--role", role));
+  await bob.answer("team", "join", await ann.answer("peer", "invite", "--role", role));
   return [ann, bob];
 }
 

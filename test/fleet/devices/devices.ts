@@ -2,7 +2,6 @@ import { join } from "node:path";
 import type { BrowserContext } from "playwright-core";
 import { afterAll, beforeAll } from "vitest";
 import { launchChromium } from "../../harness/launch-chromium.ts";
-import type { Release } from "../../harness/releases/index.ts";
 import { suiteDirectory } from "../../harness/temporary-directory.ts";
 import { appPage } from "../../web/page-files.ts";
 import { Site } from "../../web/site.ts";
@@ -12,17 +11,14 @@ import { nodeDevice } from "../../harness/fleet/node-device.ts";
 
 const PROGRAM = join(import.meta.dirname, "page.program.ts");
 
-/** Makes new devices of today and of one release, for all tests of the `describe` that creates it. */
+/** Makes new devices of today and of the previous release, for all tests of the `describe` that creates it. */
 export class Devices {
-  readonly kinds: readonly string[];
-  readonly #release: Release;
+  readonly kinds: readonly string[] = ["page", "previous node", "previous page", "node"];
   readonly #site = new Site(() => appPage(PROGRAM));
-  readonly #releasedSite = new Site(() => appPage(PROGRAM, this.#release));
+  readonly #previousSite = new Site(() => appPage(PROGRAM, { isPrevious: true }));
   #chromium!: BrowserContext;
 
-  constructor(release: Release) {
-    this.kinds = ["page", `node of ${release}`, `page of ${release}`, "node"];
-    this.#release = release;
+  constructor() {
     const directory = suiteDirectory();
     beforeAll(async () => {
       this.#chromium = await launchChromium(directory, {
@@ -37,8 +33,8 @@ export class Devices {
   async open(entrance: Entrance, turn: number): Promise<Device> {
     const kind = this.kinds[turn % this.kinds.length]!;
     if (kind === "node") return nodeDevice(entrance);
-    if (kind === `node of ${this.#release}`) return nodeDevice(entrance, this.#release);
-    const site = kind === "page" ? this.#site : this.#releasedSite;
+    if (kind === "previous node") return nodeDevice(entrance, { isPrevious: true });
+    const site = kind === "page" ? this.#site : this.#previousSite;
     // Such a page has its own storage, which ends with it.
     const page = await this.#chromium.browser()!.newPage();
     await page.goto(site.url(), { timeout: 0 });

@@ -1,8 +1,8 @@
 /**
- * A cluster whose members are processes, of any release or of etcd. Their election timeout is so long that a busy
+ * A cluster whose members are processes, of Lattice or of etcd. Their election timeout is so long that a busy
  * machine causes no election. A member that ends still causes one at once, because its connections close.
  *
- *     await using cluster = await ProcessCluster.start(3, { program: lattice(releasedCommand("0.3")) });
+ *     await using cluster = await ProcessCluster.start(3, { program: lattice(previousCommand()) });
  *     const leader = await cluster.leader();
  *     await cluster.restart(leader, { program: CURRENT });
  *     await cluster.untilServing(leader);

@@ -73,9 +73,7 @@ export class RaftCluster implements AsyncDisposable {
     return cluster;
   }
 
-  /**
-   * Starts a member. `supported` is its highest cluster version; 0 is a release from before cluster versions.
-   */
+  /** Starts a member. `supported` is its highest cluster version. */
   async start(
     id: MemberId,
     events: Partial<RaftNodeEvents> = {},
@@ -83,8 +81,7 @@ export class RaftCluster implements AsyncDisposable {
   ): Promise<RaftMember> {
     const place = this.places.get(id) ?? new Place();
     this.places.set(id, place);
-    const machine = new TextMachine(place.state, Math.max(1, supported));
-    const lacks = supported === 0 ? ["raft.version", "raft.timelines"] : undefined;
+    const machine = new TextMachine(place.state, supported);
     const node = await RaftNode.start<string>({
       id,
       machine,
@@ -92,7 +89,7 @@ export class RaftCluster implements AsyncDisposable {
       bootstrap: this.#first.includes(id)
         ? { membership: membershipOf(this.#first), requests: [Buffer.from("begun=yes")] }
         : undefined,
-      connect: async (peerEvents) => this.peers.join({ cluster: CLUSTER, id, events: peerEvents, lacks }),
+      connect: async (peerEvents) => this.peers.join({ cluster: CLUSTER, id, events: peerEvents }),
       snapshots: place.snapshots,
       raft: QUICK,
       clock: this.clock,

@@ -33,6 +33,8 @@ export class TextMachine implements StateMachine<string> {
   readonly disk: TextDisk;
   readonly #supported: number;
   #state: TextState;
+  /** See `MachineVersions`. */
+  base = 1;
 
   constructor(disk: TextDisk, supported = 1) {
     this.disk = disk;
@@ -44,6 +46,7 @@ export class TextMachine implements StateMachine<string> {
     return {
       inForce: Number(this.get(VERSION) ?? 1),
       supported: this.#supported,
+      base: this.base,
       raise: (version) => [Buffer.from(`${VERSION}=${version}`)],
       raisedBy: (request) => {
         const [name, text] = Buffer.from(request).toString().split("=", 2);

@@ -17,8 +17,6 @@ export interface DaemonOptions {
   readonly hasPage?: boolean;
   /** Another build of the command. */
   readonly program?: string | undefined;
-  /** Runs commands with today's code, which is much cheaper, although the daemon is another build. */
-  readonly hasTodaysCommands?: boolean;
   /** Goes in front of the command, such as `nsenter` or `prlimit` with its flags. */
   readonly wrapper?: readonly string[];
   /** JavaScript that each process runs before the command. */
@@ -63,8 +61,7 @@ export class Daemon extends NodeProcess {
   /** Today's commands run in this process, because starting one takes much longer than most commands do. */
   override run(words: readonly string[], input = ""): Promise<Answer> {
     const opensNode = words.includes("--embedded") || words.includes("--daemon");
-    const { hasTodaysCommands = this.program === LATTICE } = this.#options;
-    if (opensNode || !hasTodaysCommands) return this.runProcess(words, input);
+    if (opensNode || this.program !== LATTICE) return this.runProcess(words, input);
     return new InProcessCommand(words, { env: this.env, input }).answer;
   }
 
@@ -84,8 +81,31 @@ export class Daemon extends NodeProcess {
     return (await this.json<{ digest: string }>("debug", "digest")).digest;
   }
 
-  /** The guest joins the current store, with an invite that has these flags. */
+  /** Creates a root as a program can, so that the node gets no account and no phrase. */
+  async createWithoutAccount(name = ""): Promise<void> {
+    await this.#withClient(({ store }) => store.create({ name }));
+  }
+
+  /** Joins as a program can, so that the node gets no account and no phrase. That is also much cheaper. */
+  async joinWithoutAccount(token: string): Promise<void> {
+    // A client talks only to a node of its own version, and the previous release has a command for this.
+    if (this.program !== LATTICE) return void (await this.answer("join", token));
+    await this.#withClient(async ({ node }) => {
+      for await (const _ of node.join({ token }));
+    });
+  }
+
+  /** The guest joins the current store without an account, with an invite that has these flags. */
   async admit(guest: Daemon, ...flags: string[]): Promise<void> {
-    await guest.answer("join", await this.answer("peer", "invite", ...flags));
+    await guest.joinWithoutAccount(await this.answer("peer", "invite", ...flags));
+  }
+
+  async #withClient(use: (client: LatticeClient) => Promise<unknown>): Promise<void> {
+    const client = await this.connect();
+    try {
+      await use(client);
+    } finally {
+      await client.close();
+    }
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Real processes of the built `lattice` command, each with its own directory. Both go away after the test.
  *
- *     const [ann, eve] = await Promise.all([startNode(), startNode({ release: "0.3" })]);
+ *     const [ann, eve] = await Promise.all([startNode(), startNode({ isPrevious: true })]);
  *     await ann.answer("store", "create", "--root");
  *     await ann.admit(eve);
  *     await eve.kill();
@@ -17,7 +17,6 @@ export { freePort } from "../free-port.ts";
 export { Daemon, LATTICE } from "./daemon.ts";
 export { expectRefusal, expectSame, expectVerified } from "./expectations.ts";
 export { KeyValues } from "./key-values.ts";
-export { releasedCommand, releasedPages, type Release } from "../releases/index.ts";
 export { SharedStore } from "./shared-store.ts";
 export {
   IN_PROCESS,

@@ -8,11 +8,11 @@ import { temporaryDirectory } from "../temporary-directory.ts";
 import { Daemon, type DaemonOptions } from "./daemon.ts";
 import { InProcessNode } from "./in-process-node.ts";
 import { KeeperDaemon, type KeeperOptions } from "./keeper-daemon.ts";
-import { releasedCommand, type Release } from "../releases/index.ts";
+import { previousCommand } from "../releases/index.ts";
 
 interface Options extends Partial<DaemonOptions> {
-  /** Default: today's build. */
-  readonly release?: Release | undefined;
+  /** Runs the previous release instead of today's build. */
+  readonly isPrevious?: boolean;
   /** Such a node takes only a directory and an environment. */
   readonly isInProcess?: boolean;
 }
@@ -54,7 +54,7 @@ export function newKeeper(options: Options & KeeperOptions = {}): KeeperDaemon {
 }
 
 /** A running node for all tests of the file or `describe` that calls this. */
-export function sharedNode(options: Omit<Options, "directory" | "release"> = {}): Daemon {
+export function sharedNode(options: Omit<Options, "directory" | "isPrevious"> = {}): Daemon {
   // A suite that is filtered out runs no hooks, so only the hook creates the directory.
   const directory = join(tmpdir(), `lattice-e2e-${randomUUID().slice(0, 8)}`);
   const node = nodeWith({ ...options, directory });
@@ -73,8 +73,8 @@ function nodeWith({ isInProcess = false, ...options }: Options): Daemon {
   return new (isInProcess ? InProcessNode : Daemon)(completed(options));
 }
 
-function completed({ release, directory = temporaryDirectory(), ...rest }: Options): DaemonOptions {
-  return { ...rest, directory, program: release ? releasedCommand(release) : rest.program };
+function completed({ isPrevious, directory = temporaryDirectory(), ...rest }: Options): DaemonOptions {
+  return { ...rest, directory, program: isPrevious ? previousCommand() : rest.program };
 }
 
 function killedAfterTest<Kind extends Daemon>(daemon: Kind): Kind {

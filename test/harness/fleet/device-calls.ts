@@ -1,4 +1,4 @@
-/** What a person does with an app. It runs in pages and in Node, on today's packages and on those of the releases from 0.4 on. */
+/** What a person does with an app. It runs in pages and in Node, on today's packages and on those of the previous release. */
 import type * as Sdk from "../../../packages/sdk/app/src/index.ts";
 
 /** The SHA-256 of each row's file, by the row's title. It is empty for a row without one. */
@@ -32,7 +32,7 @@ const text = {
 
 export function deviceCalls(
   sdk: Pick<typeof Sdk, "defineApp" | "file" | "table">,
-  place: Sdk.OpenOptions = {},
+  place: Omit<Sdk.OpenOptions, "signal"> = {},
 ): DeviceCalls {
   const tables = { notes: sdk.table({ title: text, scan: sdk.file() }) };
   const app = sdk.defineApp({ tables, account: { tables } }).on(place);

@@ -9,6 +9,8 @@ const CALL_MS_MAX = 2 * DEADLINE_MS;
 interface Remote extends Omit<Tab, "goto"> {
   /** The data directory of a node. */
   readonly folder?: string;
+  /** The command of the node's release, if that is not today's. */
+  readonly program?: string | undefined;
 }
 
 /** A page or a node with the app of device-calls.ts. */
@@ -38,10 +40,10 @@ export class Device {
 
   /** The writes to the team's tables that it has, but cannot decrypt. Only a node shows them. */
   async lockedCount(): Promise<number> {
-    const { folder: directory } = this.#remote;
+    const { folder: directory, program } = this.#remote;
     if (directory === undefined) return 0;
     const store = await this.call("tablesId");
-    const status = await new Daemon({ directory }).json<{ locked_count?: number }>(
+    const status = await new Daemon({ directory, program }).json<{ locked_count?: number }>(
       "store",
       "status",
       "--store",

@@ -3,17 +3,17 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { releasedPackages, type Release } from "../releases/index.ts";
+import { previousCommand, previousPackages } from "../releases/index.ts";
 import type { Entrance } from "./caddy.ts";
 import { Device } from "./device.ts";
 
 const TODAY = join(import.meta.dirname, "../../../packages/sdk/app");
 
 /** A node in a process of its own. It does not listen, so it reaches other members only through the keeper. */
-export function nodeDevice({ authority }: Entrance, release?: Release): Device {
+export function nodeDevice({ authority }: Entrance, { isPrevious = false } = {}): Device {
   const folder = mkdtempSync(join(tmpdir(), "lattice-device-"));
   const child = fork(join(import.meta.dirname, "node.program.ts"), [folder], {
-    cwd: release ? releasedPackages(release, ["app", "runtime"]) : TODAY,
+    cwd: isPrevious ? previousPackages(["app", "runtime"]) : TODAY,
     env: { ...process.env, NODE_EXTRA_CA_CERTS: authority },
     execArgv: [],
   });
@@ -23,8 +23,9 @@ export function nodeDevice({ authority }: Entrance, release?: Release): Device {
   );
   const waiting: ((result: string) => void)[] = [];
   child.on("message", ([id, result]: [number, string]) => waiting[id]!(result));
-  return new Device(release ? `node of ${release}` : "node", {
+  return new Device(isPrevious ? "previous node" : "node", {
     folder,
+    program: isPrevious ? previousCommand() : undefined,
     evaluate: (expression) =>
       Promise.race([
         ended,

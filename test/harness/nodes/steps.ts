@@ -45,11 +45,11 @@ export async function redeem(guest: Node, token: string, phrase?: string): Promi
 }
 
 export function put(store: Store, key: string, value: string | Uint8Array): Promise<unknown> {
-  return store.call("put", { key: utf8(key), value: typeof value === "string" ? utf8(value) : value });
+  return store.state!.call("put", { key: utf8(key), value: typeof value === "string" ? utf8(value) : value });
 }
 
 export async function get(store: Store, key: string): Promise<string | undefined> {
-  const { value } = (await store.call("get", { key: utf8(key) })) as { value?: Uint8Array };
+  const { value } = (await store.state!.call("get", { key: utf8(key) })) as { value?: Uint8Array };
   return value && new TextDecoder().decode(value);
 }
 
@@ -59,12 +59,12 @@ export async function putFile(node: Node, store: Store, key: string, content: Ui
   for (let at = 0; at < content.length; at += CHUNK_BYTES)
     hashes.push(await files.addChunk(content.subarray(at, at + CHUNK_BYTES)));
   const file = await files.addFile(BigInt(content.length), hashes);
-  await store.call("put", { key: utf8(key), file });
+  await store.state!.call("put", { key: utf8(key), file });
   return file;
 }
 
 export async function getFile(node: Node, store: Store, key: string): Promise<Uint8Array> {
-  const { file } = (await store.call("get", { key: utf8(key) })) as { file: FileRef };
+  const { file } = (await store.state!.call("get", { key: utf8(key) })) as { file: FileRef };
   const { fetcher } = await node.files!.of(store);
   return concatBytes(...(await allOf(fetcher.read(file, { signal: new AbortController().signal }))));
 }

@@ -1,17 +1,9 @@
 /**
- * The programs and the data of earlier releases.
+ * The programs of the previous release, and the data of all releases.
  *
- *     const old = await startNode({ release: "0.4" });
+ *     const old = await startNode({ isPrevious: true });
  *     unpackReleasedData("0.4", temporaryDirectory());
- *     it.each(sampleOf(releasesFrom("0.2"), ["0.2"]))("syncs with release %s", syncsWith);
  */
-export { releasedCommand, releasedPackages, releasedPages } from "./installed.ts";
-export {
-  isBefore,
-  LATEST_RELEASE,
-  RELEASES,
-  releasesFrom,
-  sampleOf,
-  unpackReleasedData,
-  type Release,
-} from "./releases.ts";
+export { previousCommand, previousPackages } from "./installed.ts";
+export { PREVIOUS_RELEASE } from "./previous-release.ts";
+export { RELEASES, releasesFrom, unpackReleasedData, type Release } from "./released-data.ts";

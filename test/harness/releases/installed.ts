@@ -1,27 +1,21 @@
-/** Installs the packages of a release at their first use, as its users did. */
+/** Installs the packages of the previous release at their first use, as its users did. */
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../../scripts/run.ts";
-import type { LaterRelease, Release } from "./releases.ts";
-import { releasedTarball } from "./tarballs.ts";
+import { PREVIOUS_RELEASE, type PreviousPackage } from "./previous-release.ts";
+import { previousTarball } from "./tarballs.ts";
 
 /** The path of the command's program, for `node`. */
-export function releasedCommand(release: Release): string {
-  return join(releasedPackages(release, ["cli"]), "node_modules/@lattice/cli/dist/lattice.js");
+export function previousCommand(): string {
+  return join(previousPackages(["cli"]), "node_modules/@lattice/cli/dist/lattice.js");
 }
 
-/** The path of the bundle of `@lattice/browser`. */
-export function releasedPages(release: LaterRelease): string {
-  return join(releasedPackages(release, ["browser"]), "node_modules/@lattice/browser/dist/index.js");
-}
-
-/** Installs packages such as `["app", "browser"]` together, once per checkout. Returns the folder with their `node_modules`. */
-export function releasedPackages(release: Release, names: readonly string[]): string {
-  const folder = join(root, "node_modules/.cache", ["lattice", ...names, release].join("-"));
+/** Installs packages such as `["app", "runtime"]` together, once per checkout. Returns the folder with their `node_modules`. */
+export function previousPackages(names: readonly PreviousPackage[]): string {
+  const folder = join(root, "node_modules/.cache", ["lattice", ...names, PREVIOUS_RELEASE.commit].join("-"));
   if (existsSync(folder)) return folder;
-  const tarballs = names.map((name) => releasedTarball(release, name));
-  installTarballs(tarballs, folder);
+  installTarballs(names.map(previousTarball), folder);
   return folder;
 }
 

@@ -68,9 +68,14 @@ export class Device {
     this.random = options.random ?? new FakeRandom(SEED);
   }
 
-  /** Creates a root that has the level for people. */
-  static async found(name: string, options: DeviceOptions = {}): Promise<Device> {
-    const device = await new Device(name, options).open();
+  static found(name: string, options: DeviceOptions = {}): Promise<Device> {
+    return new Device(name, options).open();
+  }
+
+  /** Creates a root as release 0.3 did. A store that is opened with a genesis is not raised. */
+  static async foundAtLevel3(name: string, options: DeviceOptions = {}): Promise<Device> {
+    const [genesis] = (await Device.found(name, options)).all();
+    const device = await new Device(name, options).open(genesis);
     await device.root.raise({ level: PEOPLE_LEVEL });
     return device;
   }

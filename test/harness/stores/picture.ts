@@ -34,7 +34,7 @@ export function idsOf(intentions: Iterable<{ id: IntentionId }>): string[] {
 }
 
 export function stateOf(store: Store): string {
-  return `${setOf(store)} ${toHex(store.digest())}`;
+  return `${setOf(store)} ${toHex(store.state!.digest())}`;
 }
 
 export function setOf(store: Store): string {

@@ -97,7 +97,7 @@ export function signerOf(index: number): Signer {
 }
 
 export function put(store: Store, key: string, value: string): Promise<object> {
-  return store.call("put", { key: utf8(key), value: utf8(value) });
+  return store.state!.call("put", { key: utf8(key), value: utf8(value) });
 }
 
 /** Returns all intentions of a log, oldest first. */

@@ -68,7 +68,7 @@ describe("a short failover to a standby that is behind", () => {
       const phrase = await accounts.savePhrase(ann);
       const flat = ann.node.open("flat");
       await beginLoss(mesh, engines);
-      await putFile(ann.node, flat, "file", CONTENT);
+      await putFile(ann.node, accounts.dataOf(ann, "flat"), "file", CONTENT);
       await kept(mesh, ann.node, flat);
       await ann.stop();
       await site[end]();

@@ -11,6 +11,7 @@ import {
   exportDirectory,
   Postgres as Client,
   type Bucket,
+  type Database,
 } from "../../../packages/keeper-fleet/src/index.ts";
 import { PULSE_MS, TICK_MS } from "../../../packages/keeper-fleet/src/limits.ts";
 import { IDLE_MS } from "../../../packages/keeper/src/limits.ts";
@@ -86,8 +87,8 @@ describe("the work of a fleet's database", () => {
     const small = await pagesByStatement(2_000);
     const large = await pagesByStatement(20_000);
     // A deeper index adds a few pages. A scan would read ten times as many.
-    const grown = [...large].filter(([text, pages]) => pages > 2 * (small.get(text) ?? 0) + 50);
-    expect(grown).toEqual([]);
+    for (const [text, pages] of large)
+      expect.soft(pages, text).toBeLessThanOrEqual(2 * (small.get(text) ?? 0) + 50);
     expect(large.size).toBeGreaterThan(20);
   });
 
@@ -96,7 +97,7 @@ describe("the work of a fleet's database", () => {
     const { a } = await teamOnA(mesh);
     // The first regular sweep of each process would take the due teams before they are counted.
     await mesh.pass(2 * IDLE_MS);
-    await addCustomers(2_000, 1);
+    await addCustomers(database, 2_000, 1);
     // The other owner's teams are due first. Twenty teams without an owner or a record follow.
     await database.query(
       `with other as (insert into lattice.processes values (gen_random_uuid(), 'other', 1, 'infinity') returning id),
@@ -124,7 +125,7 @@ describe("the totals of a fleet", () => {
     await using mesh = new Mesh();
     const { a } = await teamOnA(mesh);
     await mesh.until(() => a.figures().teamCount === 1, 2 * PULSE_MS);
-    await addCustomers(2_000, mesh.clock.now());
+    await addCustomers(database, 2_000, mesh.clock.now());
     await mesh.until(() => a.figures().teamCount !== 1, 6 * PULSE_MS);
     expect(a.figures()).toMatchObject({ teamCount: 2_201, accountCount: 2_002 });
     expect(a.figures()).not.toHaveProperty("round");
@@ -158,7 +159,7 @@ describe("the notes of a store's files", () => {
     expect(notes).toEqual([{ held: [file], holders: [[file, [toHex(root.author)]]], unusedSinceMs: [] }]);
   });
 
-  it("keep what release 0.5 has written, and show it nothing that has ended", async () => {
+  it("keep what earlier releases have written as one text, and turn it into rows", async () => {
     await using mesh = new Mesh();
     const { engines } = await teamOnA(mesh);
     const [team] = await database.query<{ team: string; epoch: string }>(
@@ -180,12 +181,13 @@ describe("the notes of a store's files", () => {
       );
 
     await writeAsOld(notesOf(["a", "b"]));
-    await change(notesOf(["a", "b", "c", "d"]));
-    expect(await readAsOld()).toEqual([{ notes: notesOf(["a", "b"]) }]);
+    expect(await blobsOf("s").readNotes()).toBe(notesOf(["a", "b"]));
     await change(notesOf(["b", "c"], [["blob", 1]]));
-    expect(await readAsOld()).toEqual([{ notes: notesOf(["b"]) }]);
-    await writeAsOld(notesOf(["b", "e"], [["blob", 2]]));
-    expect(await blobsOf("s").readNotes()).toBe(notesOf(["b", "e", "c"], [["blob", 2]]));
+    expect(await readAsOld()).toEqual([]);
+    await writeAsOld(notesOf(["b", "e"]));
+    expect(splitNotes((await blobsOf("s").readNotes())!)).toEqual(
+      splitNotes(notesOf(["b", "c", "e"], [["blob", 1]])),
+    );
     await writeAsOld("damaged");
     await change(notesOf(["c", "f"]));
 
@@ -206,7 +208,9 @@ describe("the notes of a store's files", () => {
 async function pagesByStatement(otherCount: number): Promise<Map<string, number>> {
   await using mesh = new Mesh();
   const { host, site, ann, root, loadCold } = await teamOnA(mesh);
-  await addCustomers(otherCount, mesh.clock.now());
+  // The fleet's own client holds the simulated time. Otherwise, thousands of lease renewals would pass during the insert,
+  // whose transaction keeps their old rows. So a slow machine would measure a longer table of leases.
+  await addCustomers(site.engines.database, otherCount, mesh.clock.now());
   await sql(server.url, "select pg_stat_statements_reset()");
 
   await putFile(ann, root, "file", utf8("content"));
@@ -237,11 +241,12 @@ async function pagesByStatement(otherCount: number): Promise<Map<string, number>
 /** Returns how many pages a call of each statement has read since the last reset, on average. */
 async function statements(): Promise<Map<string, number>> {
   // The server replaces constants with parameters only in some texts, so both are taken out.
+  // It counts a change of the schema only on a new connection, where that reads just the catalog.
   const rows = await sql(
     server.url,
     `select regexp_replace(query, $$(\\s|[$0-9]|'[^']*'|\\m(null|true|false|interval)\\M)+$$, ' ', 'g'),
        sum(shared_blks_hit + shared_blks_read) / sum(calls)
-     from pg_stat_statements where query like '%lattice.%' and query not like 'alter table%' and calls > 0 group by 1`,
+     from pg_stat_statements where query like '%lattice.%' and query !~ '^(alter table|do )' and calls > 0 group by 1`,
   );
   return new Map(rows.map(([text, pages]) => [text!, Number(pages)]));
 }
@@ -250,8 +255,8 @@ async function statements(): Promise<Map<string, number>> {
  * Each customer has a team with a frame, a note and two objects, of which one is unused. The customer `large` has a tenth
  * as many teams again.
  */
-async function addCustomers(count: number, nowMs: number): Promise<void> {
-  await database.query(
+async function addCustomers(client: Database, count: number, nowMs: number): Promise<void> {
+  await client.query(
     `with others as (
        select encode(sha256(n::text::bytea), 'hex') as id, case when n > $1::int then 'large' else 'other ' || lpad(n::text, 5, '0') end as account
        from generate_series(1, $1::int * 11 / 10) n),
@@ -267,7 +272,7 @@ async function addCustomers(count: number, nowMs: number): Promise<void> {
      from others`,
     [count, nowMs],
   );
-  await database.query("vacuum analyze");
+  await client.query("vacuum analyze");
 }
 
 async function walPosition(): Promise<number> {

@@ -18,6 +18,7 @@ import {
 import { started } from "../../../packages/keeper/test/scene.ts";
 import { chunksOf, upload } from "../../../packages/keeper-fleet/src/engines/objects.ts";
 import { readHead } from "../../../packages/keeper-fleet/src/frames/load-team.ts";
+import { findKeeper, prepareEngines } from "../../../packages/keeper-fleet/src/index.ts";
 import { LEASE_MS, TICK_MS } from "../../../packages/keeper-fleet/src/limits.ts";
 import { lacked, ownedBy, startFleet, teamOnA } from "./two-processes.ts";
 
@@ -43,6 +44,30 @@ async function sampleOf({ database }: HeldEngines): Promise<Buffer> {
   );
   return frame!.sample;
 }
+
+describe("a process that starts", () => {
+  it("changes nothing while processes run that are older than the previous release, and names them", async () => {
+    await using mesh = new Mesh();
+    const { site, engines } = await teamOnA(mesh);
+    const { database } = engines;
+    await site.crash();
+    const keys = (await findKeeper(engines))!;
+    const prepare = () => prepareEngines(engines, keys, mesh.clock.now());
+    await database.query("insert into lattice.processes values (gen_random_uuid(), 'old:1', 0, 'infinity')");
+    await prepare();
+
+    // Release 0.5 has no such table.
+    await database.query("drop table lattice.first_start");
+    const before = await engines.rows();
+    await expect(prepare()).rejects.toThrow(
+      "refuses processes older than 0.6 (old:1): stop all processes, update them, then start them again",
+    );
+    expect(await engines.rows()).toEqual(before);
+    await database.query("delete from lattice.processes");
+    await prepare();
+    expect(await database.query("select from lattice.first_start")).toHaveLength(1);
+  });
+});
 
 describe("the teams of an account with two owners", () => {
   it("share its quota and its number of teams", async () => {
@@ -93,7 +118,7 @@ describe("a process that is not the owner", () => {
     await kept(mesh, ann, root);
     await operator.setSuspended("a", true);
     await put(child, "key", "v");
-    await mesh.until(() => expect(warningsOf(ann)).toContain("the account is suspended"));
+    await mesh.until(() => expect(warningsOf(ann)).toContain("the customer is suspended"));
     expect(await lacked(ann, root)).toEqual({ writes: 1, files: 0 });
     await operator.setSuspended("a", false);
     await kept(mesh, ann, root);

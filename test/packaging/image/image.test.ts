@@ -164,7 +164,7 @@ describe.skipIf(!hasContainers || whyNoLibraries() !== undefined)("the image", (
         token: string;
       };
       await until(() => expect(other.output).toContain("ready"));
-      await other.exec("lattice", "join", token);
+      await other.exec("lattice", "team", "join", token);
       await until(async () => expect(await other.exec("lattice", "get", "color")).toBe("red"));
       expect([await node.stop(), await other.stop()]).toEqual([0, 0]);
     });

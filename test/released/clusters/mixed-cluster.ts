@@ -1,4 +1,4 @@
-/** A cluster of a release, whose members a test updates and downgrades one by one. */
+/** A cluster of the previous release, whose members a test updates and downgrades one by one. */
 import { createHash } from "node:crypto";
 import { expect, onTestFinished } from "vitest";
 import {
@@ -12,7 +12,7 @@ import {
 } from "../../../packages/proof/testkit/src/clusters/index.ts";
 import { ProcessCluster } from "../../harness/clusters/process-cluster.ts";
 import { CURRENT, runCluster } from "../../harness/clusters/programs.ts";
-import { releasedCommand, type Release } from "../../harness/releases/index.ts";
+import { previousCommand } from "../../harness/releases/index.ts";
 import { until } from "../../harness/until.ts";
 
 export interface MixedCluster {
@@ -23,13 +23,12 @@ export interface MixedCluster {
   readonly third: MemberProcess;
 }
 
-const FLAGS = ["--store", "notes=core:kvstore", "--verbose"];
+const FLAGS = ["--store", "notes=core:kvstore", "--verbose", "--bcrypt-cost", "4"];
 
 /** Three members of the release form a cluster, and then the first one is updated. The cluster ends with the test. */
-export async function startMixedCluster(release: Release): Promise<MixedCluster> {
-  const released = lattice(releasedCommand(release));
-  const flags = release === "0.1" ? FLAGS : [...FLAGS, "--bcrypt-cost", "4"];
-  const cluster = await ProcessCluster.start(3, { program: released, flags }, { program: CURRENT });
+export async function startMixedCluster(): Promise<MixedCluster> {
+  const released = lattice(previousCommand());
+  const cluster = await ProcessCluster.start(3, { program: released, flags: FLAGS }, { program: CURRENT });
   onTestFinished(() => cluster[Symbol.asyncDispose]());
   const [first, second, third] = cluster.members as [MemberProcess, MemberProcess, MemberProcess];
   return { cluster, released, first, second, third };

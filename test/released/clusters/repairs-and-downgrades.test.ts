@@ -1,4 +1,4 @@
-/** Members of a release and of today send each other their whole state, and updates are taken back. */
+/** Members of the previous release and of today send each other their whole state, and updates are taken back. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
@@ -9,78 +9,17 @@ import {
   type MemberProcess,
 } from "../../../packages/proof/testkit/src/clusters/index.ts";
 import type { ProcessCluster } from "../../harness/clusters/process-cluster.ts";
-import { CURRENT } from "../../harness/clusters/programs.ts";
-import { releasesFrom, sampleOf } from "../../harness/releases/index.ts";
-import {
-  expectSameState,
-  startMixedCluster,
-  untilStatus,
-  update,
-  type MixedCluster,
-} from "./mixed-cluster.ts";
-import { underLoad } from "./under-load.ts";
+import { expectSameState, startMixedCluster, update, type MixedCluster } from "./mixed-cluster.ts";
 
-describe("a cluster", () => {
-  it.each(sampleOf(releasesFrom("0.3")))(
-    "of release %s exchanges its state with a current member, repairs it, and lets it be downgraded",
-    async (release) => {
-      const mixed = await startMixedCluster(release);
-      const { cluster, released, first } = mixed;
-      await expectStatesExchanged(mixed);
-      await loseState(cluster, first);
-      expect(first.output).toContain("is repaired with the state of member");
-      await update(cluster, first, released);
-      await expectSameState(cluster);
-    },
-  );
-
-  it("of release 0.1 exchanges its state with a current member, and can be downgraded under load until all are updated", async () => {
-    const mixed = await startMixedCluster("0.1");
-    const { cluster, released, first, second, third } = mixed;
+describe("a cluster of the previous release", () => {
+  it("exchanges its state with a current member, repairs it, and lets it be downgraded", async () => {
+    const mixed = await startMixedCluster();
+    const { cluster, released, first } = mixed;
     await expectStatesExchanged(mixed);
-    const { run, expectSame } = await underLoad(cluster);
-
-    await run([second, CURRENT]);
-    await untilStatus(cluster, /\ncluster version 1; version 4 waits for n3$/);
-    await expectSame();
-
-    await run([first, released]);
-    await untilStatus(cluster, /\ncluster version 1; version 4 waits for n(1, n3|3, n1)$/);
-    await expectSame();
-
-    await run([third, CURRENT], [first, CURRENT]);
-    await untilStatus(cluster, /\ncluster version 4$/);
-
-    // After a kill, the state on disk is older than the cluster version, which the member then learns from
-    // the log or its peers.
-    for (const [member, signal] of [
-      [third, "SIGKILL"],
-      [second, "SIGTERM"],
-    ] as const) {
-      const printed = member.output.length;
-      await member.end(signal);
-      // A member that is sent away ends after an election timeout.
-      await cluster.restart(member, { program: released, hasRealTimeout: true });
-      await member.ended();
-      expect(member.ending).toBe(1);
-      expect(member.output.slice(printed)).toMatch(
-        /This Lattice is too old for the cluster\. Update Lattice, then start the member again\.|too old for cluster version 4/,
-      );
-      await run([member, CURRENT]);
-      await expectSame();
-    }
-  });
-
-  it("of release 0.2 can be downgraded under load, and replaces a current member that has lost its state", async () => {
-    const { cluster, released, first, second } = await startMixedCluster("0.2");
-    const { run, expectSame } = await underLoad(cluster);
-    await run([second, CURRENT], [first, released]);
-    await expectSame();
-
-    // Only the second member is current now, and release 0.2 cannot repair it.
-    await writeMuch(second);
-    await loseState(cluster, second);
-    expect(second.output).toMatch(/run an older release.*\n.*continues as the new member/);
+    await loseState(cluster, first);
+    expect(first.output).toContain("is repaired with the state of member");
+    await update(cluster, first, released);
+    await expectSameState(cluster);
   });
 });
 

@@ -1,4 +1,4 @@
-/** The real commands of a release and of today share a keeper's database and bucket. Release 0.5 is the first with those. */
+/** The real commands of the previous release and of today share a keeper's database and bucket. */
 import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,9 +11,9 @@ import {
   type Daemon,
 } from "../../harness/daemons/index.ts";
 import { HAS_ENGINES, Postgres, Seaweed } from "../../harness/engines/index.ts";
-import { releasesFrom, sampleOf, type Release } from "../../harness/releases/index.ts";
 import { until } from "../../harness/until.ts";
-import { MixedKeeper, type Build } from "./mixed-keeper.ts";
+import { nodeOf, type Build } from "../teams/kept-team.ts";
+import { MixedKeeper } from "./mixed-keeper.ts";
 
 /** Too large for a value, so it becomes a file in the bucket. */
 const PHOTO = randomBytes(600_000);
@@ -27,12 +27,12 @@ describe.runIf(HAS_ENGINES)("a keeper with a database", () => {
     return () => Promise.all([postgres.close(), seaweed.close()]);
   });
 
-  describe.each(sampleOf(releasesFrom("0.5")))("of release %s", (release: Release) => {
+  describe("of the previous release", () => {
     it("has all teams, accounts, files and limits after its update", async () => {
       const keeper = await MixedKeeper.create({ postgres, seaweed });
-      const old = await keeper.startProcess(release);
+      const old = await keeper.startProcess("previous");
       const token = await old.token();
-      const phraseFile = await saveTeams(release, token);
+      const phraseFile = await saveTeams("previous", token);
       await old.answer("keeper", "limit", "acme", "--teams", "3");
       await old.stop();
 
@@ -48,8 +48,8 @@ describe.runIf(HAS_ENGINES)("a keeper with a database", () => {
     });
 
     it.each<{ owner: Build; entrance: Build }>([
-      { owner: release, entrance: "today" },
-      { owner: "today", entrance: release },
+      { owner: "previous", entrance: "today" },
+      { owner: "today", entrance: "previous" },
     ])(
       "serves the teams of a process of $owner through one of $entrance, which then takes them over",
       async (builds) => {
@@ -77,7 +77,7 @@ const trackerAt = (node: Daemon): SharedStore => new SharedStore(node, "tracker"
 
 /** The device is lost afterwards, so only the keeper has its data. Returns the file with the recovery phrase. */
 async function saveTeams(build: Build, token: string): Promise<string> {
-  const node = await startNode(build === "today" ? IN_PROCESS : { release: build, hasTodaysCommands: true });
+  const node = await nodeOf(build);
   const folder = temporaryDirectory();
   await node.answer("team", "create", "flat", "--keeper", token);
   await node.answer("team", "create", "tracker", "--type", "rows", "--keeper", token);

@@ -6,9 +6,7 @@ import { freePort, newKeeper, temporaryDirectory } from "../../harness/daemons/i
 import type { KeeperDaemon } from "../../harness/daemons/keeper-daemon.ts";
 import { BUCKET_KEYS, sql, type Postgres, type Seaweed } from "../../harness/engines/index.ts";
 import { Cable } from "../../harness/fleet/cable.ts";
-import type { Release } from "../../harness/releases/index.ts";
-
-export type Build = Release | "today";
+import type { Build } from "../teams/kept-team.ts";
 
 interface MixedKeeperParts {
   readonly address: string;
@@ -50,7 +48,7 @@ export class MixedKeeper {
     const directory = temporaryDirectory();
     for (const [name, key] of Object.entries(this.#keys))
       writeFileSync(join(directory, name), key, { mode: 0o600 });
-    const daemon = newKeeper({ release: build === "today" ? undefined : build, directory, env: BUCKET_KEYS });
+    const daemon = newKeeper({ isPrevious: build === "previous", directory, env: BUCKET_KEYS });
     const peer = `${HOST}:${await freePort()}`;
     await daemon.start(
       `--announce=${address}`,

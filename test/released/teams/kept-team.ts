@@ -1,4 +1,4 @@
-/** An encrypted team with a keeper, a file and tables with a window, on the nodes of any build from 0.3 on. */
+/** An encrypted team with a keeper, a file and tables with a window, on the nodes of either build. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
@@ -8,11 +8,10 @@ import {
   startNode,
   temporaryDirectory,
   type Daemon,
-  type Release,
 } from "../../harness/daemons/index.ts";
 import { until } from "../../harness/until.ts";
 
-export type Build = Release | "today";
+export type Build = "previous" | "today";
 
 /** Too large for a value, so it becomes a file. */
 const PHOTO = "pixel ".repeat(100_000);
@@ -21,29 +20,18 @@ export const teamAt = (node: Daemon): SharedStore => new SharedStore(node, "team
 export const tablesAt = (node: Daemon): SharedStore => new SharedStore(node, "tables");
 
 export function nodeOf(build: Build): Promise<Daemon> {
-  return startNode(build === "today" ? IN_PROCESS : { release: build, hasTodaysCommands: true });
-}
-
-/** Release 0.3 does not know the level of a new team. So beside it, a founder of today is an updated one of 0.3. */
-export async function founder(
-  build: Build,
-  keeperToken: string,
-  { others }: { others: Build },
-): Promise<Daemon> {
-  const isUpdated = build === "today" && others === "0.3";
-  const node = await nodeOf(isUpdated ? others : build);
-  await found(node, keeperToken);
-  if (!isUpdated) return node;
-  await node.stop();
-  return await startNode({ ...IN_PROCESS, directory: node.dataDirectory });
+  return startNode(build === "today" ? IN_PROCESS : { isPrevious: true });
 }
 
 /** One row is only in a checkpoint, and the other in the log after it. Returns the file with the recovery phrase. */
-export async function found(node: Daemon, keeperToken: string): Promise<string> {
+export async function found(node: Daemon, build: Build, keeperToken: string): Promise<string> {
   const phrase = join(temporaryDirectory(), "words.txt");
-  await node.answer("person", "create", "ann", "--save-phrase", phrase);
+  await node.answer("account", "save", "--save-phrase", phrase);
+  await node.answer(build === "today" ? "account" : "person", "rename", "ann");
   await node.answer("store", "create", "team", "--root", "--encrypt");
   await teamAt(node).answer(`keeper add ${keeperToken}`);
+  // The previous release does not list a new root by itself.
+  await node.answer("account", "save");
   await teamAt(node).answer("store create tables --type rows --window 1h");
   await tablesAt(node).answer("insert issues --new id=a1 title=first rank=4");
   await tablesAt(node).answer("store erase --yes");

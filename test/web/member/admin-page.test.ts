@@ -32,7 +32,7 @@ describeInBrowser("a page that is an admin", () => {
 
     const other = newNode();
     await other.start();
-    await other.answer("join", await run(ann, "return notes.invite()"));
+    await other.joinWithoutAccount(await run(ann, "return notes.invite()"));
     expect(await other.answer("get", "from")).toBe("ann");
     await until(async () =>
       expect(await run(ann, "return (await notes.members()).map(({ role }) => role).sort()")).toEqual([

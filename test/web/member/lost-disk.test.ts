@@ -17,7 +17,7 @@ describeInBrowser("the page after a lost disk", () => {
     const backup = temporaryDirectory();
     await cat.answer("node", "set-name", "cat");
     await ann.answer("store", "create", "notes", "--root");
-    for (const node of [cat, ben]) await node.answer("join", await ann.answer("peer", "invite"));
+    for (const node of [cat, ben]) await node.joinWithoutAccount(await ann.answer("peer", "invite"));
     await ben.stop();
     cpSync(stores, backup, { recursive: true });
     await ann.answer("put", "last", "1", "--wait", "cat");

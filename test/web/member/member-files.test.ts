@@ -104,7 +104,7 @@ describeInBrowser("files in pages", () => {
     expect(await run(ann, `return notes.getFile("missing")`)).toBeUndefined();
     for (const [call, error] of [
       [`putFile("a", "text")`, /^invalid-argument: the content must be a Blob/],
-      [`putFile(1, randomBlob())`, /^invalid-argument: the key must be a string/],
+      [`putFile(1, randomBlob())`, /^invalid-argument: \w+: the key must be a string/],
       [`putFile("a", new Blob(Array(500).fill(randomBlob())))`, /^too-large/],
       [`putFile("a", randomBlob(), { signal: AbortSignal.abort() })`, /^cancelled/],
       [`downloadFile({ size: 1 })`, /^invalid-argument: the file must be a reference/],

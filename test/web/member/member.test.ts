@@ -37,7 +37,9 @@ describeInBrowser("pages that are members", () => {
   it("says what is wrong with bad input", async () => {
     ann = await annsBrowser.open(site.url());
     expect(await failure(ann, "lattice.open()")).toMatch(/^not-found: .* join one with an invite$/);
-    expect(await failure(ann, "lattice.join()")).toMatch(/^invalid-argument: the invite must be a string/);
+    expect(await failure(ann, "lattice.join()")).toMatch(
+      /^invalid-argument: join: the invite must be a string/,
+    );
     expect(await failure(ann, "lattice.join('lattice1abc')")).toMatch(/^invite-invalid/);
     expect(await failure(ann, "lattice.join('x', { type: 'log' })")).toMatch(/must be a store type/);
   });
@@ -261,7 +263,7 @@ describeInBrowser("pages that are members", () => {
     const [here, there] = ["", `database: "second"`].map((more) => `{ passphrase: "sesame", ${more} }`);
     expect(await failure(ann, `lattice.importIdentity(${text}, ${here})`)).toMatch(/forget them first/);
     await run(ann, `await lattice.importIdentity(${text}, ${there})`);
-    expect(await run(ann, `return lattice.publicKey(${there})`)).toBe(key);
+    expect(await run(ann, `return lattice.publicKey({ database: "second" })`)).toBe(key);
   });
 
   it("says that it was removed, and refuses to write", async () => {

@@ -13,7 +13,7 @@ import { Site } from "../site.ts";
 const LISTEN = `heard = []; team.onNotice(({ from, title }) => heard.push(from.name + ": " + title));`;
 
 describeInBrowser("notices in pages", () => {
-  const site = new Site(() => appPage(join(import.meta.dirname, "../../released/app.program.ts")));
+  const site = new Site(() => appPage(join(import.meta.dirname, "app.program.ts")));
   const keeper = new KeeperForPages();
   const anns = new Profile();
   const bens = new Profile();

@@ -25,7 +25,7 @@ describeInBrowser("a page among nodes", () => {
     const other = newNode();
     await Promise.all([host.start("--browsers"), other.start()]);
     await host.answer("store", "create", "--root");
-    await other.answer("join", await host.answer("peer", "invite"));
+    await other.joinWithoutAccount(await host.answer("peer", "invite"));
     const page = await browser.open(site.url());
     await run(page, `notes = await lattice.join("${await host.answer("peer", "invite")}", { name: "ann" })`);
     await run(page, `await notes.put("a", "1")`);

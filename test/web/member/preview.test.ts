@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { expect, it } from "vitest";
+import { tabsName } from "../../../packages/sdk/browser/src/versions/tabs-name.ts";
 import { until } from "../../harness/until.ts";
 import { describeInBrowser } from "../browser.ts";
 import { run } from "../in-tab.ts";
@@ -136,7 +137,7 @@ describeInBrowser("the preview of an app", () => {
     // A paused leader cannot answer, so the test waits only until the call is on the channel.
     await run(
       active,
-      `const channel = new BroadcastChannel("lattice:lattice");
+      `const channel = new BroadcastChannel("${tabsName("lattice")}");
       const sent = new Promise((resolve) => { channel.onmessage = ({ data }) => data.isWrite && resolve(); });
       deleted = team.tables.issues.delete("p"); await ${role === "leads" ? "sent" : "deleted"}; channel.close();`,
     );

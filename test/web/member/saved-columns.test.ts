@@ -12,7 +12,7 @@ import { Site } from "../site.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const entryPoints = {
-  main: join(ROOT, "test/released/app.program.ts"),
+  main: join(ROOT, "test/web/member/app.program.ts"),
   "page-worker": join(ROOT, "packages/sdk/app/src/devices/page-worker.ts"),
 };
 const HAS_COLUMNS = `const done = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));

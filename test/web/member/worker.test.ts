@@ -7,11 +7,11 @@ import { describeInEngines } from "../engines/describe-in-engines.ts";
 import { run, type Tab } from "../in-tab.ts";
 import { Site } from "../site.ts";
 
-/** Notes the workers that the page starts, its warnings, and whether it uses IndexedDB itself. */
+/** Notes the workers that the page starts, its warnings, and whether it reads or writes IndexedDB itself. */
 const PREPARE = `workers = []; warned = []; lacks = ""; usesDatabase = false;
   console.warn = (line) => warned.push(line);
-  const open = IDBFactory.prototype.open;
-  IDBFactory.prototype.open = function (...all) { usesDatabase = true; return open.apply(this, all); };
+  const { transaction } = IDBDatabase.prototype;
+  IDBDatabase.prototype.transaction = function (...all) { usesDatabase = true; return transaction.apply(this, all); };
   worker = () => (workers[workers.length] = new Worker("/worker.program.js", { type: "module", name: lacks }));`;
 const PLACE = "return { workerCount: workers.length, usesDatabase, warned }";
 

@@ -8,26 +8,28 @@ import { sharedNode } from "../../harness/daemons/index.ts";
 import { effort } from "../../harness/effort.ts";
 import { until } from "../../harness/until.ts";
 import { describeInBrowser, expectShown } from "../browser.ts";
+import { createTeam } from "./create-team.ts";
 import { describeOnScreens, Screen } from "./screens.ts";
 
 const THOUSANDS = effort(2, 10);
 const LONG_KEY = `archive/${"very-long-folder-name/".repeat(12)}שלום.txt`;
 
-describeOnScreens("the activity of a store", (screen) => {
+describeOnScreens("the activity of a team", (screen) => {
   const ann = sharedNode({ hasPage: true });
   const ben = sharedNode({ hasPage: true });
   const rows = () => screen.page.getByRole("list", { name: "Changes, latest first" }).getByRole("listitem");
   const row = (text: string) => rows().filter({ hasText: text });
   const button = (name: string) => screen.page.getByRole("button", { name, exact: true });
   let id = "";
+  let beforeOrders = "";
 
   beforeAll(async () => {
     await ann.answer("node", "set-name", "ann");
     await ben.answer("node", "set-name", "ben");
-    id = (await ann.answer("store", "create", "team", "--root")).replaceAll("-", "");
+    id = await createTeam(ann, "team");
     await ann.answer("put", "customers/1003", "Carla");
     await ann.answer("put", LONG_KEY, "old");
-    await ben.answer("join", await ann.answer("peer", "invite"));
+    await ben.answer("team", "join", await ann.answer("peer", "invite"));
     await ben.answer("put", "prices/tea", "4");
     await ben.answer("delete", "customers/1003");
     await ben.answer("store", "sync");
@@ -60,20 +62,22 @@ describeOnScreens("the activity of a store", (screen) => {
 
   it("filters by member and time, and shows new writes while it is open", async () => {
     const page = await screen.open(ann, `/stores/${id}/activity?by=ben&since=1h`);
-    await until(async () => expect(await rows().count()).toBe(2));
+    await expectShown(row("ben added prices/tea"));
+    expect(await rows().filter({ hasNotText: "ben " }).count()).toBe(0);
+    beforeOrders = new Date().toISOString();
     await ben.answer("put", "orders", "yes");
     await expectShown(row("ben added orders"));
     await screen.type(page.getByLabel("Key starts with"), "nothing");
     await expectShown(page.getByRole("heading", { name: "No changes match" }));
     await screen.check("activity-none");
     await screen.use(button("Clear the filters"));
-    await expectShown(row("ann admitted ben as writer"));
+    await expectShown(row("ben joined as writer"));
   });
 
   it("draws the history, and keeps raw data under Advanced", async () => {
     const { page } = screen;
     await screen.use(button("Drawing"));
-    await expectShown(page.getByText(/\d+ writes, 2 members/));
+    await expectShown(page.getByText(/\d+ writes, 2 people/));
     const drawing = page.getByRole("application");
     await (screen.isPhone ? drawing.focus() : screen.reach(drawing));
     await page.keyboard.press("End");
@@ -99,12 +103,17 @@ describeOnScreens("the activity of a store", (screen) => {
     await screen.use(detail.getByText("Advanced"));
     await expectShown(detail.getByText('"writes"'));
     await screen.check("history-advanced");
+    await ben.answer("put", "late", "1");
+    await until(async () => {
+      await drawing.press("End");
+      expect(await detail.getByRole("heading", { level: 2 }).textContent()).toBe("ben added late");
+    });
   });
 
   it("marks changes that a removal has cut", async () => {
     await screen.open(ann, `/stores/${id}/activity?key=orders`);
     await expectShown(row("ben added orders"));
-    await ann.answer("peer", "revoke", "ben", "--since", "1h", "--yes");
+    await ann.answer("peer", "revoke", "ben", "--since", beforeOrders, "--yes");
     await expectShown(row("ben added orders").getByText("No effect"));
     await screen.check("activity-cut");
   });
@@ -165,7 +174,7 @@ describeInBrowser("the activity of a store with thousands of changes", () => {
     const page = await screen.open(ann, `/stores/${id}/history`);
     await expectShown(page.getByText(new RegExp(`1.000 of ${THOUSANDS}.\\d+ writes`)));
     await page.getByRole("button", { name: "Show all" }).click();
-    await expectShown(page.getByText(new RegExp(`^${THOUSANDS}.\\d+ writes, 1 member`)));
+    await expectShown(page.getByText(new RegExp(`^${THOUSANDS}.\\d+ writes, 1 person`)));
     const drawing = page.getByRole("application");
     await drawing.hover();
     for (const [x, y] of [

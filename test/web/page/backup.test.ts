@@ -143,11 +143,61 @@ describeOnScreens("backups and imports", (screen) => {
 
   if (screen.isPhone) return;
 
+  it("restores a team with the phrase, refuses a wrong one, and unlocks a team later", async () => {
+    const old = newNode();
+    const fresh = newNode();
+    const later = newNode();
+    const backup = join(temporaryDirectory(), "flat.lattice");
+    const paper = join(temporaryDirectory(), "paper");
+    await Promise.all([old, fresh, later].map((node) => node.start("--web", "0")));
+    const page = await screen.open(old);
+    await screen.use(page.getByRole("main").getByRole("button", { name: "Create a team" }));
+    await screen.type(dialog().getByLabel("Name"), "flat");
+    await button("Create").dblclick();
+    await expectShown(page.getByRole("heading", { name: "flat is empty" }));
+    expect(await dialog().count()).toBe(0);
+    await old.answer("put", "rent", "900", "--store", "flat");
+    await old.answer("account", "phrase", "--save-phrase", paper);
+    await old.answer("store", "export", backup, "--store", "flat");
+    await page.goto("about:blank");
+    await old.stop();
+    const phrase = readFileSync(paper, "utf8").trim();
+    const field = page.getByLabel("Recovery phrase");
+
+    await screen.open(fresh);
+    await screen.use(button("Restore a backup"));
+    await choose(backup);
+    await expectShown(dialog().getByText("backup of a team or an unnamed store, from"));
+    await screen.type(field, "legal winner thank year wave sausage worth useful legal winner thank yellow");
+    await screen.use(button("Import"));
+    await expectShown(dialog().getByRole("alert").getByText("no member has this recovery phrase"));
+    await expectShown(dialog().getByRole("alert").getByText("choose “Join” in the sidebar"));
+    expect(await fresh.json("node", "status")).toMatchObject({ store_count: 0 });
+    await screen.type(field, phrase);
+    await screen.use(button("Import"));
+    await expectShown(dialog().getByText("The phrase has made this node a member"));
+    await screen.use(button("Open the store"));
+    await expectShown(page.getByRole("heading", { name: "flat has 1 key" }));
+    await fresh.answer("put", "rent", "950", "--store", "flat");
+
+    await screen.open(later);
+    await screen.use(button("Restore a backup"));
+    await choose(backup);
+    await screen.use(button("Import"));
+    await screen.use(button("Open the store"));
+    await expectShown(page.getByRole("heading", { name: /^This \w+ is locked$/ }));
+    await screen.check("locked");
+    await screen.type(field, phrase);
+    await screen.use(button("Unlock"));
+    await expectShown(page.getByRole("heading", { name: "flat has 1 key" }));
+    await page.goto("about:blank");
+  });
+
   it("says what a backup would lack, and remembers only a whole one", async () => {
     const ben = newNode();
     await ben.start("--web", "0");
     const id = await create(ann, "team", "--root");
-    await ben.answer("join", await ann.answer("peer", "invite", "--store", id));
+    await ben.answer("team", "join", await ann.answer("peer", "invite", "--store", id));
     await ben.answer("store", "sync-children", "none");
     await create(ann, "photos", "--parent", id);
     await ben.answer("store", "sync");

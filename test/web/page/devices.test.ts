@@ -18,6 +18,9 @@ describeOnScreens("signing in", (screen) => {
     await screen.check("devices-off");
     await signOut(screen);
     await expectShown(page.getByText("You are not signed in to this node"));
+    await expectShown(page.getByText(`lattice node link --data ${ada.dataDirectory}`));
+    await screen.watched.goTo("/?token=used");
+    await expectShown(page.getByText("This link was already used or has expired"));
     await screen.check("sign-in");
     await screen.watched.goTo(PLACE);
     await expectShown(page.getByText("You are not signed in to this node"));

@@ -20,7 +20,7 @@ describeInBrowser("drafts in forms and logs", () => {
     paths.diary = pathOf(await ann.answer("store", "create", "diary", "--type", "core:logstore"));
     await ann.answer("node", "set-name", "ann");
     await ben.answer("node", "set-name", "ben");
-    await ben.answer("join", await onAnn("peer", "invite", "--role", "admin"));
+    await ben.answer("team", "join", await onAnn("peer", "invite", "--role", "admin"));
   });
 
   it("shows mistakes in the nested fields of a method", async () => {

@@ -76,7 +76,8 @@ describeOnScreens("the home page", (screen) => {
   });
 
   it("says that everything is in sync only after a file has its second copy", async () => {
-    await ben.answer("join", await ann.answer("peer", "invite", "--store", "team"));
+    await ben.joinWithoutAccount(await ann.answer("peer", "invite", "--store", "team"));
+    await ben.answer("store", "files", "--fetch", "on-demand", "--store", "team");
     const folder = mkdtempSync(join(tmpdir(), "lattice-home-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     writeFileSync(join(folder, "photo"), randomBytes(600_000));

@@ -29,7 +29,7 @@ export class KeyPage {
   /** Creates the store "team" on `owner`, and lets `others` join it. */
   async createStore(owner: Daemon, ...others: Daemon[]): Promise<void> {
     this.#store = (await owner.answer("store", "create", "team", "--root")).replaceAll("-", "");
-    for (const node of others) await node.answer("join", await owner.answer("peer", "invite"));
+    for (const node of others) await node.answer("team", "join", await owner.answer("peer", "invite"));
   }
 
   async open(key: string): Promise<Page> {

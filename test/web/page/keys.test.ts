@@ -189,7 +189,7 @@ describeOnScreens("the keys of a store", (screen) => {
       ["gone", "2"],
     ]);
     await ben.answer("delete", "gone", "--store", id);
-    await ann.answer("join", await ben.answer("peer", "invite", "--store", id));
+    await ann.answer("team", "join", await ben.answer("peer", "invite", "--store", id));
     await ann.stop();
     await ben.answer("put", "plans/day", "Monday", "--store", id);
     await ben.stop();

@@ -36,7 +36,7 @@ describeOnScreens("the members of a store", (screen) => {
     await expectShown(dialog().getByRole("img", { name: "QR code of the invite" }));
     await expectShown(dialog().getByText("Waiting for the other device"));
     await screen.check("invite");
-    await office.answer("join", await dialog().getByRole("textbox", { name: "Invite" }).inputValue());
+    await office.answer("team", "join", await dialog().getByRole("textbox", { name: "Invite" }).inputValue());
     await expectShown(heading("office has joined"));
     await screen.check("invite-used");
     await screen.use(button(dialog(), "Done"));
@@ -67,8 +67,6 @@ describeOnScreens("the members of a store", (screen) => {
     await screen.type(dialog().getByLabel("Invite or link"), token);
     expect(await dialog().getByRole("alert").count()).toBe(0);
     await screen.use(button(dialog(), "Join"));
-    // The page warns that the account's phrase does not cover a store of this level.
-    await screen.use(page.getByRole("dialog").getByText("Open it"));
     await expectShown(page.getByText("plan", { exact: true }));
     expect(page.url()).toMatch(/\/data$/);
   });
@@ -93,8 +91,12 @@ describeOnScreens("the members of a store", (screen) => {
     await page.reload();
     await screen.use(dialog().getByText("Advanced"));
     await expectShown(row(page, "Steps", "dial problem"));
-    const counts = await dialog().getByRole("row", { name: "ann" }).getByRole("cell").last().textContent();
-    await expectShown(dialog().getByRole("row", { name: `ann ${Number(counts) + 4} ${counts}` }));
+    // Ann's phrase has a row with her name too.
+    await until(async () => {
+      const rows = await dialog().getByRole("row", { name: "ann" }).allInnerTexts();
+      const counts = rows.map((text) => text.match(/\d+/g)!.slice(-2).map(Number));
+      expect(counts.map(([here, confirmed]) => here! - confirmed!)).toContain(4);
+    });
     await screen.check("why-advanced");
   });
 

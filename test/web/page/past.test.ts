@@ -3,12 +3,13 @@ import { expect, it } from "vitest";
 import { sharedNode } from "../../harness/daemons/index.ts";
 import { until } from "../../harness/until.ts";
 import { expectShown } from "../browser.ts";
+import { createTeam } from "./create-team.ts";
 import { describeOnScreens } from "./screens.ts";
 
 const SECOND_MS = 1_000;
 
 describeOnScreens(
-  "the past of a store",
+  "the past of a team",
   (screen) => {
     const ann = sharedNode({ hasPage: true });
     const button = (name: string): Locator => screen.page.getByRole("button", { name, exact: true });
@@ -23,7 +24,7 @@ describeOnScreens(
 
     it("is browsed, and a folder of it is restored after a preview", async () => {
       await ann.answer("node", "set-name", "ann");
-      const id = (await ann.answer("store", "create", "team", "--root")).replaceAll("-", "");
+      const id = await createTeam(ann, "team");
       for (const key of ["notes/kept", "notes/lost", "notes/plan", "readme"])
         await ann.answer("put", key, "Ship on Friday");
       // The field takes whole seconds.
@@ -38,7 +39,7 @@ describeOnScreens(
       await screen.use(button("1 week ago"));
       await screen.check("past-time");
       await screen.use(button("Show"));
-      await expectShown(page.getByText("The store did not exist yet"));
+      await expectShown(page.getByText("The team did not exist yet"));
       await screen.check("past-too-early");
       await screen.use(button("Change the time"));
       await enter(thenMs + 86_400_000);

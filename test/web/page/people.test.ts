@@ -65,12 +65,12 @@ describeInBrowser("a person with several devices on the page", () => {
   it("adds a device with one link, and sees it join", async () => {
     await laptop.answer("store", "create", "team", "--root");
     await laptop.answer("put", "plan", "first");
-    await ben.answer("join", await laptop.answer("peer", "invite"));
+    await ben.joinWithoutAccount(await laptop.answer("peer", "invite"));
     path = await membersPath(laptop, "team");
     const page = await screen.open(laptop, path);
     await screen.use(button(page, "Add a device"));
     await expectShown(dialog().getByRole("img", { name: "QR code of the link" }));
-    await phone.answer("join", await dialog().getByRole("textbox", { name: "Link" }).inputValue());
+    await phone.answer("team", "join", await dialog().getByRole("textbox", { name: "Link" }).inputValue());
     await expectShown(heading("Ann (phone) has joined"));
     await confirm("Done");
     await expectShown(row(page, "Devices of Ann", "laptop").getByText("this device"));

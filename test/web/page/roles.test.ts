@@ -40,7 +40,7 @@ describeInBrowser("the roles of members on the page", () => {
     await ann.answer("store", "create", "diary", "--type", "core:logstore");
     await ann.answer("put", "plan", "first");
     await ann.answer("append", "begun", "--store", "diary");
-    await ben.answer("join", await ann.answer("peer", "invite", "--role", "reader"));
+    await ben.joinWithoutAccount(await ann.answer("peer", "invite", "--role", "reader"));
     const path = await membersPath(ann, "notes");
     anns = await screen.open(ann, path);
     const watched = await screen.browser.open();
@@ -86,26 +86,19 @@ describeInBrowser("the roles of members on the page", () => {
     await expectShown(button(bens, "Invite"));
   });
 
-  // Old, absent and lagging nodes are expensive to set up, so this test replaces the node's dry run.
-  it("warns of missing changes, child stores without a cut, and members that are paused", async () => {
+  // Absent and lagging nodes are expensive to set up, so this test replaces the node's dry run.
+  it("warns of missing changes, and of child stores without a cut", async () => {
     const reply = daemon.RoleReply.create({
       name: "ben",
       cuts: [{ name: "notes", elsewhereCount: 2n, onlyMemberCount: 1n }],
       uncutChildren: ["photos", "diary"],
-      raisesFence: true,
-      outdated: [{ name: "attic", readiness: daemon.MemberReadiness_Readiness.WAITING }, { name: "boat" }],
     });
     const body = Buffer.from(daemon.RoleReply.toBinary(reply));
     await anns.route("**/Revoke", (route) =>
       route.fulfill({ body, contentType: route.request().headers()["accept"]! }),
     );
     await choose(anns, "ben", "Remove");
-    for (const text of [
-      "This device lacks 3 writes.",
-      "in these child stores: photos, diary.",
-      "Paused until they update: attic.",
-      "Version unknown, so they may be paused: boat.",
-    ])
+    for (const text of ["This device lacks 3 writes.", "in these child stores: photos, diary."])
       await expectShown(anns.getByRole("dialog").getByText(text));
     await confirm(anns, "Cancel");
     await anns.unrouteAll();
@@ -116,7 +109,7 @@ describeInBrowser("the roles of members on the page", () => {
     await ben.answer("append", "forged", "--store", "diary", "--wait", "ann");
     await ann.stop();
     await expectShown(anns.getByRole("heading", { name: "The state of the members is unknown" }));
-    await cat.answer("join", await ben.answer("peer", "invite"));
+    await cat.joinWithoutAccount(await ben.answer("peer", "invite"));
     await ann.start();
     await ben.answer("store", "sync");
     await expectShown(row(anns, "Members", "cat"));
@@ -131,7 +124,6 @@ describeInBrowser("the roles of members on the page", () => {
     const counts = () => dialog.getByRole("row", { name: "diary" }).getByRole("cell").allTextContents();
     await until(async () => expect(await counts()).toEqual(["1", "0", "0", "0"]));
     await expectShown(dialog.getByText("These keep their role: cat."));
-    await expectShown(dialog.getByText("This cannot be undone."));
     await dialog.getByLabel("Also discard earlier writes").check();
     expect(await button(dialog, "Remove").isEnabled()).toBe(false);
     await dialog.getByLabel("Discard writes since").fill("2020-01-01T09:00");
@@ -175,10 +167,10 @@ describeInBrowser("the roles of members on the page", () => {
   });
 
   it("lets a member leave, except the only owner", async () => {
-    await choose(anns, "ann", "Leave");
+    await choose(anns, "the device ann", "Leave");
     await expectShown(anns.getByText("This device is the only owner."));
     await confirm(anns, "Cancel");
-    await choose(bens, "ben", "Leave");
+    await choose(bens, "the device ben", "Leave");
     await confirm(bens, "Leave");
     await expectShown(bens.getByRole("heading", { name: "This device is no longer a member" }));
     await expectShown(row(anns, "Former members", "ben").getByText("left"));

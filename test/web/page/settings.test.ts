@@ -1,17 +1,19 @@
-/** The settings of a store, with two real nodes. Each test continues from the previous one. */
+/** The settings of a team, with two real nodes. Each test continues from the previous one. */
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator } from "playwright-core";
 import { beforeAll, expect, it } from "vitest";
+import { daemon } from "../../../packages/proto/src/index.ts";
 import { sharedNode, temporaryDirectory, type Daemon } from "../../harness/daemons/index.ts";
 import { until } from "../../harness/until.ts";
 import { expectShown } from "../browser.ts";
+import { createTeam } from "./create-team.ts";
 import { describeOnScreens } from "./screens.ts";
 
 const counterStore = join(import.meta.dirname, "../../../examples/counter-store");
 
-describeOnScreens("the settings of a store", (screen) => {
+describeOnScreens("the settings of a team", (screen) => {
   const ann = sharedNode({ hasPage: true, flags: ["--types", counterStore] });
   const ben = sharedNode({ hasPage: true });
   const ids = { notes: "", diary: "" };
@@ -35,14 +37,14 @@ describeOnScreens("the settings of a store", (screen) => {
   beforeAll(async () => {
     await ann.answer("node", "set-name", "ann");
     await ben.answer("node", "set-name", "ben");
-    ids.notes = await create("notes", "--root");
+    ids.notes = await createTeam(ann, "notes");
     ids.diary = await create("diary", "--type", "core:logstore", "--window", "30d");
-    await ben.answer("join", await onAnn("peer", "invite", "--role", "reader"));
+    await ben.answer("team", "join", await onAnn("peer", "invite", "--role", "reader"));
   });
 
   it("renames a store, and warns if the name or the choice of child stores changes meanwhile", async () => {
     const page = await open(ann, "notes");
-    const name = page.locator(".tab-body").getByLabel("Name of the store");
+    const name = page.locator(".tab-body").getByLabel("Name of the team");
     await onAnn("store", "sync-children", "d*");
     await until(async () => expect(await page.getByLabel("Names").inputValue()).toBe("d*"));
     await screen.type(page.getByLabel("Names"), "diary");
@@ -57,21 +59,28 @@ describeOnScreens("the settings of a store", (screen) => {
     await screen.use(button("Keep mine"));
     await screen.type(name, "notes");
     await screen.use(button("Rename"));
-    await expectShown(page.getByText("Renamed the store"));
+    await expectShown(page.getByText("Renamed the team"));
     await expectShown(page.getByRole("heading", { name: "notes", level: 1 }));
   });
 
-  it("shows who is ready for an upgrade, and upgrades", async () => {
+  // Only a newer version of a user's own type has something to upgrade, so this test replaces the node's answer.
+  it("offers an upgrade only if there is one, and shows who is ready for it", async () => {
+    expect(await button("Upgrade").count()).toBe(0);
+    const members = [{ name: "ben", readiness: daemon.MemberReadiness_Readiness.READY }];
+    const reply = daemon.UpgradeStoreReply.create({ schemaFrom: 1, schemaTo: 2, members });
+    const body = Buffer.from(daemon.UpgradeStoreReply.toBinary(reply));
+    await screen.page.route("**/Upgrade", (route) =>
+      route.fulfill({ body, contentType: route.request().headers()["accept"]! }),
+    );
+    await screen.page.reload();
     await screen.use(button("Upgrade"));
     await expectShown(dialog().getByText("ben is ready."));
-    await expectShown(
-      dialog().getByRole("list", { name: "What the upgrade brings" }).getByText("own devices"),
-    );
     await confirm("Upgrade");
-    await expectShown(screen.page.getByText("The store uses everything"));
+    await expectShown(screen.page.getByText("Upgraded the team."));
+    await screen.page.unrouteAll();
   });
 
-  it("fetches files always, drops copies and frees unused files", async () => {
+  it("fetches files always, asks for a second copy, drops copies and frees unused files", async () => {
     const path = join(temporaryDirectory(), "photo");
     writeFileSync(path, randomBytes(600_000));
     await onAnn("put", "photo.jpg", `@${path}`);
@@ -86,9 +95,17 @@ describeOnScreens("the settings of a store", (screen) => {
     for (const verb of ["Rename", "Upgrade", "Archive", "Destroy", "Create a child store"])
       expect(await button(verb).count()).toBe(0);
     await screen.use(button("When opened"));
+    await expectShown(button("Drop copies"));
+    writeFileSync(path, randomBytes(600_000));
+    await onAnn("put", "scan.jpg", `@${path}`);
+    await screen.open(ann);
+    await screen.use(button("Copy", page.getByRole("listitem").filter({ hasText: "1 file may exist only" })));
+    await expectShown(page.getByText("The files now have a second copy on ben."));
+    expect(await ben.json("store", "files", "--store", ids.notes)).toMatchObject({ here_count: 2 });
+    await open(ben, "notes");
     await screen.use(button("Drop copies"));
     await confirm("Drop copies");
-    await expectShown(page.getByText("0 of 1 file here"));
+    await expectShown(page.getByText("0 of 2 files here"));
     await screen.check("settings-reader");
     await onAnn("delete", "photo.jpg");
     await open(ann, "notes");
@@ -99,6 +116,14 @@ describeOnScreens("the settings of a store", (screen) => {
 
   it("verifies a store, and leads back to the settings", async () => {
     await screen.use(link("State"));
+    const { intentions } = await ann.json<{ intentions: unknown[] }>(
+      "store",
+      "history",
+      "--all",
+      "--store",
+      ids.notes,
+    );
+    await expectShown(screen.page.locator(".facts").getByText(`Writes${intentions.length}`, { exact: true }));
     await screen.use(button("Verify"));
     await expectShown(screen.page.getByText("the state matches the log"));
     await screen.check("state");

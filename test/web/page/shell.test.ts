@@ -2,6 +2,7 @@ import { beforeAll, expect, it } from "vitest";
 import { sharedNode } from "../../harness/daemons/index.ts";
 import { until } from "../../harness/until.ts";
 import { expectShown } from "../browser.ts";
+import { createTeam } from "./create-team.ts";
 import { describeOnScreens } from "./screens.ts";
 
 describeOnScreens("the frame of the page", (screen) => {
@@ -9,12 +10,12 @@ describeOnScreens("the frame of the page", (screen) => {
   let id = "";
   beforeAll(async () => {
     await ada.answer("node", "set-name", "ada");
-    id = (await ada.answer("store", "create", "notes", "--root")).replaceAll("-", "");
+    id = await createTeam(ada, "notes");
     await ada.answer("put", "garden/beans", "not before the ice saints", "--store", id);
   });
 
-  it("has four tabs for a store, and opens the addresses of earlier releases", async () => {
-    const page = await screen.open(ada, `/stores/${id}/convergence`);
+  it("has four tabs for a store", async () => {
+    const page = await screen.open(ada, `/stores/${id}/members`);
     const tabs = page.getByRole("navigation", { name: "Views of this store" });
     await until(async () =>
       expect(await tabs.getByRole("link").allInnerTexts()).toEqual([
@@ -35,7 +36,7 @@ describeOnScreens("the frame of the page", (screen) => {
     const page = await screen.open(ada);
     if (screen.isPhone) await screen.use(page.getByRole("button", { name: "Open the menu" }));
     await screen.check("sidebar");
-    const button = page.getByRole("complementary").getByRole("button", { name: "Create a store" });
+    const button = page.getByRole("complementary").getByRole("button", { name: "Create a team" });
     await screen.use(button);
     await expectShown(page.getByRole("dialog").locator("input:focus"));
     await screen.check("dialog");
@@ -60,6 +61,22 @@ describeOnScreens("the frame of the page", (screen) => {
   });
 
   if (!screen.isPhone) {
+    it("closes no dialog with the second click of a double click", async () => {
+      const page = await screen.open(ada);
+      const dialog = page.getByRole("dialog");
+      await page.getByRole("complementary").getByRole("button", { name: "Create a team" }).click();
+      await expectShown(dialog.locator("input:focus"));
+      const cancel = dialog.getByRole("button", { name: "Cancel" });
+      for (const aim of [() => page.mouse.move(5, 5), () => cancel.hover()]) {
+        await aim();
+        await page.mouse.down({ clickCount: 2 });
+        await page.mouse.up({ clickCount: 2 });
+        await dialog.getByLabel("Name").fill("still open");
+      }
+      await page.mouse.click(5, 5);
+      await dialog.waitFor({ state: "detached" });
+    });
+
     it("has shortcuts", async () => {
       const page = await screen.open(ada, `/stores/${id}`);
       await expectShown(page.getByRole("heading", { name: "notes", level: 1 }));
@@ -78,7 +95,7 @@ describeOnScreens("the frame of the page", (screen) => {
 
     it("submits the last letter, however soon Enter follows it", async () => {
       const page = await screen.open(ada);
-      await screen.use(page.getByRole("complementary").getByRole("button", { name: "Create a store" }));
+      await screen.use(page.getByRole("complementary").getByRole("button", { name: "Create a team" }));
       await expectShown(page.getByRole("dialog").locator("input:focus"));
       // One script types and submits, so the browser cannot paint in between.
       await page.evaluate(`(async () => {

@@ -13,6 +13,7 @@ describeOnScreens("the data of other types", (screen) => {
     flags: ["--types", join(import.meta.dirname, "../../../packages/types/set/dist/index.js")],
   });
   const ben = sharedNode({ hasPage: true });
+  const cara = sharedNode({ hasPage: true });
   const create = async (name: string, type: string): Promise<string> =>
     `/stores/${(await ada.answer("store", "create", name, "--root", "--type", type)).replaceAll("-", "")}`;
   beforeAll(async () => {
@@ -38,7 +39,7 @@ describeOnScreens("the data of other types", (screen) => {
     const file = join(ada.dataDirectory, "trace.html");
     writeFileSync(file, "<script>alert(1)</script>");
     await inTracker(ada, "attach", "issues", "2", "trace", `@${file}`, "--new");
-    await ben.answer("join", await inTracker(ada, "peer", "invite"));
+    await ben.answer("team", "join", await inTracker(ada, "peer", "invite"));
     await ada.stop();
     await inTracker(ben, "update", "issues", "1", "status=doing");
     await ben.stop();
@@ -97,6 +98,7 @@ describeOnScreens("the data of other types", (screen) => {
     await inMenu("update drinks a price=6 name=Cafe");
     await screen.use(dialog.getByRole("button", { name: /^Keep/ }));
     await screen.use(dialog.getByRole("button", { name: "Save" }));
+    await dialog.waitFor({ state: "detached" });
     await expectIds("a", "c");
     expect(await inMenu("count drinks name=Cafe price=5")).toBe("1");
 
@@ -105,6 +107,62 @@ describeOnScreens("the data of other types", (screen) => {
     await screen.use(dialog.getByRole("button", { name: "Save" }));
     await expectShown(page.getByRole("heading", { name: "menu has 4 rows in 1 table" }));
     expect(await inMenu("count drinks name=007")).toBe("1");
+  });
+
+  it("begins a team of tables, keeps the input for a deleted row, and searches all fields of all rows", async () => {
+    const page = await screen.open(cara);
+    const dialog = page.getByRole("dialog");
+    const press = (name: string) => screen.use(page.getByRole("button", { name, exact: true }).last());
+    const inShop = (...words: string[]) => cara.answer(...words, "--store", "shop");
+    await press("Create a team");
+    await dialog.getByLabel("Name").fill("shop");
+    await dialog.getByLabel("What it holds").selectOption("core:rows");
+    await press("Create");
+    await press("Add a table");
+    await dialog.getByLabel("Name of the table").fill("goods");
+    await press("Add a field");
+    const [first, second] = [1, 2].map((at) => dialog.getByRole("group", { name: `New field ${at}` }));
+    await first!.getByLabel("New field").fill("name");
+    await first!.getByLabel("Value").fill("rope");
+    await second!.getByLabel("New field").fill("stock");
+    await second!.getByLabel("Kind").selectOption("number");
+    await second!.getByLabel("Value").fill("12345678901234567890");
+    await expectShown(dialog.getByText("This would be rounded"));
+    await screen.check("new-table");
+    await second!.getByLabel("Value").fill("987654");
+    await dialog.getByRole("button", { name: "Save" }).dblclick();
+    await expectShown(page.getByRole("heading", { name: "shop has 1 row in 1 table" }));
+
+    await press("Add a table");
+    await dialog.getByLabel("Name of the table").fill("goods");
+    await first!.getByLabel("New field").fill("stock");
+    await first!.getByLabel("Value").fill("plenty");
+    await press("Save");
+    await expectShown(dialog.getByText("This table exists"));
+    await expectShown(dialog.getByText("correct the marked field"));
+    await press("Discard");
+    expect(await inShop("count", "goods")).toBe("1");
+
+    await screen.use(page.getByRole("button", { name: /^Open row/ }));
+    await dialog.getByLabel("name").fill("red rope");
+    await inShop("delete", "goods", new URL(page.url()).searchParams.get("row")!);
+    await expectShown(dialog.getByText("Somebody deleted this row"));
+    await expectShown(page.getByRole("heading", { name: "shop is empty", includeHidden: true }));
+    await press("Save");
+    await dialog.waitFor({ state: "detached" });
+    expect(await inShop("count", "goods", "name=red rope", "stock=987654")).toBe("1");
+
+    // The node lists 1000 rows at once, and these ids come before any that it makes.
+    const file = join(cara.dataDirectory, "goods.jsonl");
+    const lines = Array.from({ length: 1200 }, (_, at) => `{"id":"!${at}","name":"nail","stock":1}\n`);
+    writeFileSync(file, lines.join(""));
+    await inShop("store", "import", file, "--table", "goods");
+    await screen.type(page.getByRole("searchbox"), "98765");
+    await expectShown(page.getByText("1 match.", { exact: true }));
+    await expectShown(page.getByRole("row", { name: /red rope/ }));
+    await screen.type(page.getByRole("searchbox"), "nail");
+    await press("Find more");
+    await expectShown(page.getByText("200 matches so far"));
   });
 
   it("follows a log, appends to it and searches it", async () => {
@@ -119,6 +177,16 @@ describeOnScreens("the data of other types", (screen) => {
     await until(async () =>
       expect(await page.locator(".log-content").allInnerTexts()).toEqual(["the first tomato is red"]),
     );
+
+    // The page loads only the last 300 entries.
+    await ada.run(["--store", "journal"], "append watered\n".repeat(300));
+    await expectShown(page.getByRole("heading", { name: "journal has 302 entries" }));
+    await page.reload();
+    await screen.type(page.getByRole("searchbox"), "beans");
+    await expectShown(page.getByText("sowed beans"));
+    await screen.type(page.getByRole("searchbox"), "potato");
+    await expectShown(page.getByText("No entry matches."));
+    expect(await page.getByText("Nothing yet").count()).toBe(0);
   });
 
   it("opens a type without a view of its own on its data", async () => {

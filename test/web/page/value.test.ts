@@ -26,10 +26,23 @@ describeOnScreens("a key", (screen) => {
     await ann.answer("store", "sync");
   });
 
+  it("downloads a key that a browser would drop from a path, and keeps its draft when it is deleted", async () => {
+    await put(ann, "..", "above");
+    await key.open("..");
+    expect((await key.download(key.button("Download").first())).content.toString()).toBe("above");
+    await key.press("Edit");
+    await screen.type(key.editor, "typed");
+    await ann.answer("delete", "..");
+    await key.press("Keep mine");
+    await key.press("Save");
+    await key.editor.waitFor({ state: "detached" });
+    expect(await ann.answer("get", "..")).toBe("typed");
+  });
+
   it("formats JSON, shows what a version changed, and downloads the value as it is stored", async () => {
     await key.open("customers/1003");
     await expectShown(key.detail.getByRole("heading", { name: /^ben changed this / }));
-    await expectShown(key.detail.getByText("Both members have it"));
+    await expectShown(key.detail.getByText("Both devices have it"));
     expect(await key.detail.getByLabel("Value of").textContent()).toContain(
       '{\n  "id": 12345678901234567890,\n',
     );

@@ -264,7 +264,7 @@ describeInBrowser("push", () => {
     await run(page, `await ${ENABLE}`);
     await untilStatus(page, { state: "on" });
     await page.goto(`${site.url()}club/register-service-worker.js`);
-    // Release 0.5 only replaces the seed.
+    // The seed is replaced, and the record stays.
     await run(
       page,
       `const database = await new Promise((resolve) => (indexedDB.open("${DATABASE}").onsuccess = (e) => resolve(e.target.result)));

@@ -65,7 +65,8 @@ describeInBrowser("the screens of the starter", () => {
       await check(user, text);
       await user.watched.page.keyboard.press("Escape");
       await user.seesNo(text);
-      expect((await user.all("button:focus")).join()).toContain(line);
+      // The status may show a write of the page for a moment.
+      await until(async () => expect((await user.all("button:focus")).join()).toContain(line));
     }
   }
 

@@ -5,8 +5,7 @@ import { run, type Tab } from "../in-tab.ts";
 
 const TOP = `([...document.querySelectorAll("dialog")].at(-1) ?? document.body)`;
 
-/** The starter of 0.5 has the classes without a prefix. */
-const named = (name: string): string => `:is(.lattice-${name}, .${name})`;
+const named = (name: string): string => `.lattice-${name}`;
 
 export class StarterUser {
   readonly tab: Tab;
@@ -102,7 +101,10 @@ export class StarterUser {
   }
 
   sees(text: string): Promise<void> {
-    return until(async () => expect(await this.#text()).toContain(text));
+    return until(async () => {
+      const shown = await this.#text();
+      if (!shown.includes(text)) throw new Error(`"${text}" is not in ${JSON.stringify(shown)}`);
+    });
   }
 
   seesNo(text: string): Promise<void> {

@@ -1,11 +1,11 @@
 /** Creates the client of a cluster from flags and environment variables. */
-import { readFileSync } from "node:fs";
-import { decodeText } from "@lattice/model";
+import { decodeText, LatticeError } from "@lattice/model";
 import type { ClientTls, ClusterClient, ClusterClientOptions } from "@lattice/cluster/client";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
 import { parseDurationMs } from "../line/duration.ts";
 import { UsageError } from "../errors.ts";
+import { readBoundedFile } from "../files/read-bounded.ts";
 import { listOf, userOfWord } from "./endpoint-words.ts";
 import { withLatticeErrors } from "./errors.ts";
 
@@ -74,8 +74,9 @@ export function readPemFile(path: string, origin: string): string {
 
 export function readNamed(path: string, origin: string): Uint8Array {
   try {
-    return readFileSync(path);
+    return readBoundedFile(path);
   } catch (error) {
+    if (error instanceof LatticeError) throw error;
     const { code } = error as NodeJS.ErrnoException;
     throw new UsageError(
       `${origin}: the file "${path}" ${code === "ENOENT" ? "does not exist" : "cannot be read"}`,

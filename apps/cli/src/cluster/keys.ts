@@ -6,7 +6,8 @@ import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { toJson } from "../fields/json.ts";
-import { bytesOfWord } from "../fields/value.ts";
+import { bytesOfWord } from "../fields/bytes.ts";
+import { readBytes } from "../files/read-input.ts";
 import type { Output } from "../terminal/output.ts";
 import { alignRows } from "../print/table.ts";
 import { bytesText } from "../print/value.ts";
@@ -15,13 +16,14 @@ import { idOfWord, idText, maybeWholeNumber, rangeOfWords, wholeNumber } from ".
 
 const { RangeRequest_SortOrder: SortOrder, RangeRequest_SortTarget: SortTarget } = etcdserverpb;
 
+/** No member takes a larger request, whatever its `--max-request-bytes`. */
+const VALUE_BYTES_MAX = 32 << 20;
+
 export async function put(context: Context, args: CommandArguments): Promise<void> {
   const lease = args.value("lease");
-  const words = [args.text("key"), args.text("value")] as const;
-  const input = await context.input(words);
   const request = {
-    key: bytesOfWord(words[0], "key"),
-    value: bytesOfWord(words[1], "value", input),
+    key: bytesOfWord(args.bytesWord("key")!, "key"),
+    value: await readBytes(context, args.bytesWord("value")!, { name: "value", bytesMax: VALUE_BYTES_MAX }),
     lease: lease === undefined ? 0n : idOfWord(lease, "lease"),
     prevKv: args.has("prev-kv"),
     ignoreValue: args.has("ignore-value"),
@@ -60,10 +62,11 @@ export function get(context: Context, args: CommandArguments): Promise<void> {
       output.content(response.kvs[0]!.value);
       return;
     }
+    const isBare = isOne && !request.countOnly && !request.keysOnly && !output.verbose;
+    if (isBare && output.pipeValue(response.kvs[0]!.value)) return;
     showMessage(output, etcdserverpb.RangeResponse, response, () => {
       if (request.countOnly) return [String(response.count)];
-      if (isOne && !request.keysOnly && !output.verbose)
-        return response.kvs.map((kv) => valueText(kv, output));
+      if (isBare) return response.kvs.map((kv) => valueText(kv, output));
       return keyLines(response.kvs, output, { areValuesShown: !request.keysOnly });
     });
     if (response.more) output.noteMore(`there are ${response.count} in total`);
@@ -143,8 +146,8 @@ export function revisionLines(
 
 function rangeOf(args: CommandArguments) {
   return rangeOfWords({
-    key: args.text("key"),
-    end: args.maybeText("end"),
+    key: args.bytesWord("key")!,
+    end: args.bytesWord("end"),
     isPrefix: args.has("prefix"),
     isFromKey: args.has("from-key"),
   });

@@ -2,7 +2,6 @@
 import type { ClusterClient } from "@lattice/cluster/client";
 import { etcdErrorName, etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError, sizeText } from "@lattice/model";
-import { releaseOf } from "../compat/member-release.ts";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
 import type { Json } from "../fields/json.ts";
@@ -189,9 +188,20 @@ function statusJson({ member, endpoint, status: found }: AskedMember, hashes: Ha
   };
 }
 
+/** A member of etcd reports no release. */
+function releaseOf({ release }: etcdserverpb.StatusResponse): etcdserverpb.MemberRelease {
+  return release ?? { name: "", supportedVersion: 1, clusterVersion: 1 };
+}
+
 function versionsOf(asked: AskedMember): MemberVersions {
   const release = asked.status && releaseOf(asked.status);
-  return { name: nameOf(asked), supported: release?.supportedVersion, inForce: release?.clusterVersion };
+  const hasLeader = (asked.status?.leader ?? 0n) !== 0n;
+  return {
+    name: nameOf(asked),
+    supported: release?.supportedVersion,
+    inForce: release?.clusterVersion,
+    hasLeader,
+  };
 }
 
 function roleOf({ id, isLearner }: AskedMember["member"], { leader }: etcdserverpb.StatusResponse): string {

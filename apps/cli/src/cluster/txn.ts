@@ -10,7 +10,7 @@ import { etcdserverpb } from "@lattice/etcd-proto";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
-import { bytesOfWord } from "../fields/value.ts";
+import { bytesOfWord, literalWord } from "../fields/bytes.ts";
 import { takeFlags, type Flag } from "../line/flags.ts";
 import type { Output } from "../terminal/output.ts";
 import { tokenize } from "../line/tokenizer.ts";
@@ -48,7 +48,7 @@ const RESULTS: Readonly<Record<string, etcdserverpb.Compare_CompareResult>> = {
 };
 
 export function compareOf(text: string): etcdserverpb.Compare {
-  const match = /^\s*(value|version|create|mod|lease)\s*\(([^]*)\)\s*(==?|!=|<|>)\s*([^]*)$/.exec(text);
+  const match = /^\s*(value|version|create|mod|lease)\s*\(([^]*)\)\s*(==?|!=|<|>)([^]*)$/.exec(text);
   if (match === null) {
     throw new UsageError(`"${text}" is not a condition; write 'value(KEY) = VALUE' or 'version(KEY) > 0'`);
   }
@@ -102,7 +102,7 @@ const RANGE_FLAGS: readonly Flag[] = [
 export function operationOf(text: string): etcdserverpb.RequestOp {
   const [verb, ...rest] = tokenize(text);
   const { words, literal, switches } = takeFlags(rest, RANGE_FLAGS);
-  const [first, second, ...others] = [...words, ...(literal ?? [])];
+  const [first, second, ...others] = [...words, ...(literal ?? []).map(literalWord)];
   const isPut = verb === "put";
   if (!["put", "get", "del"].includes(verb ?? "") || first === undefined || others.length > 0)
     throw noOperation(text);

@@ -12,8 +12,8 @@ import { maybeWholeNumber, rangeOfWords } from "./words.ts";
 
 export async function watch(context: Context, args: CommandArguments): Promise<void> {
   const range = rangeOfWords({
-    key: args.text("key"),
-    end: args.maybeText("end"),
+    key: args.bytesWord("key")!,
+    end: args.bytesWord("end"),
     isPrefix: args.has("prefix"),
     isFromKey: args.has("from-key"),
   });

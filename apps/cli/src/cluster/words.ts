@@ -1,6 +1,6 @@
 /** Parses key ranges, numbers and ids from the command line. */
 import { prefixEnd } from "@lattice/model";
-import { bytesOfWord } from "../fields/value.ts";
+import { bytesOfWord } from "../fields/bytes.ts";
 import { UsageError } from "../errors.ts";
 
 /** In etcd, this end means "all keys from here on". */

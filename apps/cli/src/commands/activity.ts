@@ -1,10 +1,9 @@
 /** The command that lists who changed what. */
 import { fromHex, toHex } from "@lattice/model";
 import { daemon } from "@lattice/proto";
-import { explainOldNode } from "../compat/old-node.ts";
 import { UsageError } from "../errors.ts";
 import { toJson } from "../fields/json.ts";
-import { bytesOfWord } from "../fields/value.ts";
+import { readBytes } from "../files/read-input.ts";
 import type { Context } from "../line/context.ts";
 import { parseMomentMs } from "../line/moment.ts";
 import { LIMIT_FLAGS, limitOf } from "../session/pages.ts";
@@ -42,7 +41,7 @@ async function listActivity(context: Context, args: CommandArguments): Promise<v
   const request = {
     store: storeKey(await context.store()),
     member: args.value("by") ?? "",
-    prefix: bytesOfWord(key, "--key", await context.input([key])),
+    prefix: await readBytes(context, key, { name: "--key", mayBeEmpty: true }),
     ...since,
   };
   const client = await context.client();
@@ -50,9 +49,10 @@ async function listActivity(context: Context, args: CommandArguments): Promise<v
   let page: daemon.ActivityReply | undefined;
   do {
     const count = limit === 0 ? PAGE_COUNT : Math.min(PAGE_COUNT, limit - changes.length);
-    page = await client.store
-      .activity({ ...request, limit: count, ...(page && { cursor: page.next }) }, { signal })
-      .catch(explainOldNode);
+    page = await client.store.activity(
+      { ...request, limit: count, ...(page && { cursor: page.next }) },
+      { signal },
+    );
     changes.push(...page.changes);
   } while (page.next.length > 0 && (limit === 0 || changes.length < limit));
   const { activityLines } = await import("../print/activity.ts");

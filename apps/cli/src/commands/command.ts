@@ -2,6 +2,7 @@
  * Describes a command of the table. Single commands, the prompt, completion and help all use the same
  * entries.
  */
+import { literalWord } from "../fields/bytes.ts";
 import type { Context } from "../line/context.ts";
 import type { Completes, Flag, FlagValues } from "../line/flags.ts";
 import { LINE_FLAGS, OUTPUT_FLAGS } from "../line/invocation.ts";
@@ -16,8 +17,6 @@ export type Group =
   | "node"
   | "store"
   | "peer"
-  | "person"
-  | "join"
   | "keeper"
   | "hosting"
   | "cluster"
@@ -56,7 +55,7 @@ export interface Command {
   readonly needsNoNode?: boolean;
   /** The command writes to the selected store, so it accepts `--wait`. */
   readonly writes?: boolean;
-  /** For a team, the command means the child with its data. */
+  /** Its arguments may be keys or values, so the history file does not get the line. */
   readonly isAboutData?: boolean;
   /** The line contains a secret, so it is not added to the history. */
   readonly secret?: boolean;
@@ -68,12 +67,16 @@ export class CommandArguments {
   readonly #positionals: ReadonlyMap<string, readonly string[]>;
   readonly #values: ReadonlyMap<string, readonly string[]>;
   readonly #switches: ReadonlySet<string>;
+  readonly #literalCount: number;
 
   constructor(given: {
     positionals: ReadonlyMap<string, readonly string[]>;
     values: ReadonlyMap<string, readonly string[]>;
     switches: ReadonlySet<string>;
+    /** The last positional words, which came after `--`. */
+    literal?: readonly string[] | undefined;
   }) {
+    this.#literalCount = given.literal?.length ?? 0;
     this.#positionals = given.positionals;
     this.#values = given.values;
     this.#switches = given.switches;
@@ -86,6 +89,14 @@ export class CommandArguments {
 
   maybeText(name: string): string | undefined {
     return this.#positionals.get(name)?.[0];
+  }
+
+  /** Returns a positional argument as a word for `bytesOfWord`. After `--`, that means the text itself. */
+  bytesWord(name: string): string | undefined {
+    const word = this.maybeText(name);
+    const names = [...this.#positionals].flatMap(([each, words]) => words.map(() => each));
+    const isLiteral = names.indexOf(name) >= names.length - this.#literalCount;
+    return word !== undefined && isLiteral ? literalWord(word) : word;
   }
 
   list(name: string): readonly string[] {

@@ -1,5 +1,4 @@
 /** Commands for the devices that may open the node's web page. */
-import { explainOldNode } from "../compat/old-node.ts";
 import { alignRows } from "../print/table.ts";
 import { oneLine } from "../print/text.ts";
 import type { Command } from "./command.ts";
@@ -11,7 +10,7 @@ export const deviceCommands: readonly Command[] = [
     group: "node",
     summary: "Print a one-time code with which another device opens the web page",
     async run({ client, output, session, signal }) {
-      const reply = await (await client()).node.pairDevice({}, { signal }).catch(explainOldNode);
+      const reply = await (await client()).node.pairDevice({}, { signal });
       const { addresses, code, fingerprint, link, expiresMs } = reply;
       output.show("PairDeviceReply", reply, () =>
         alignRows([
@@ -34,7 +33,7 @@ export const deviceCommands: readonly Command[] = [
     group: "node",
     summary: "List the devices that are paired with the web page",
     async run({ client, output, signal }) {
-      const reply = await (await client()).node.listDevices({}, { signal }).catch(explainOldNode);
+      const reply = await (await client()).node.listDevices({}, { signal });
       const rows = reply.devices.map(({ id, name, pairedMs, seenMs }) => [
         id,
         oneLine(name),
@@ -60,7 +59,7 @@ export const deviceCommands: readonly Command[] = [
     positionals: [{ name: "device" }],
     async run({ client, output, signal }, args) {
       const request = { device: args.text("device") };
-      const reply = await (await client()).node.removeDevice(request, { signal }).catch(explainOldNode);
+      const reply = await (await client()).node.removeDevice(request, { signal });
       output.show("RemoveDeviceReply", reply);
     },
   },

@@ -1,7 +1,7 @@
 import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { Context } from "../line/context.ts";
-import { bytesOfWord } from "../fields/value.ts";
+import { readBytes } from "../files/read-input.ts";
 import { storeKey } from "../session/store-key.ts";
 import type { StoreMethod } from "../session/store-methods.ts";
 import { pastedCommand } from "../line/pasted-command.ts";
@@ -14,12 +14,12 @@ export const explainCommand: Command = {
   summary: "Show which concurrent writes a key has, and how to end the conflict",
   positionals: [{ name: "key", completes: "subject" }],
   json: "ExplainReply",
-  run: (context, args) => explain(context, args.text("key")),
+  run: (context, args) => explain(context, args.bytesWord("key")!),
 };
 
 async function explain(context: Context, word: string): Promise<void> {
   const { output, session, signal } = context;
-  const subject = bytesOfWord(word, "key", await context.input([word]));
+  const subject = await readBytes(context, word, { name: "key", mayBeEmpty: true });
   const store = await context.store();
   const reply = await (await context.client()).store.explain({ store: storeKey(store), subject }, { signal });
   if (reply.heads.length === 0) throw new LatticeError("not-found", `nothing was ever written to "${word}"`);

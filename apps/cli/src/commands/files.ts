@@ -5,7 +5,6 @@ import { UsageError } from "../errors.ts";
 import { quoteWord } from "../line/quote.ts";
 import { oneLine } from "../print/text.ts";
 import { storeKey } from "../session/store-key.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import type { Command, CommandArguments } from "./command.ts";
 
 const PAGE_COUNT = 5_000;
@@ -26,7 +25,7 @@ export const filesCommand: Command = {
     { name: "drop", help: "free this node's copies of files that connected members hold" },
     { name: "prefix", value: "TEXT", help: "with --drop: only files whose keys start with TEXT" },
   ],
-  run: (context, args) => showFiles(context, args).catch(explainOldNode),
+  run: (context, args) => showFiles(context, args),
 };
 
 async function showFiles(context: Context, args: CommandArguments): Promise<void> {

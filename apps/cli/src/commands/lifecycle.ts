@@ -5,13 +5,11 @@ import { shortHex } from "@lattice/model/internal/short-form";
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import type { Flag } from "../line/flags.ts";
-import { phraseFlags, wantsPhrase } from "../people/phrase-flags.ts";
 import { alignRows } from "../print/table.ts";
 import { oneLine } from "../print/text.ts";
-import { ancestry, dataOf, isInUse } from "../session/store-family.ts";
+import { ancestry, isInUse } from "../session/store-family.ts";
 import { isStrangerTo } from "../session/is-stranger.ts";
 import { storeHex, storeKey } from "../session/store-key.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import { WAIT_FLAGS } from "../session/wait.ts";
 import type { Command, CommandArguments, Positional } from "./command.ts";
 import { writeToRoot } from "./root-write.ts";
@@ -20,20 +18,6 @@ const STORE: readonly Positional[] = [{ name: "store", optional: true, completes
 const YES: Flag = { name: "yes", help: "confirm it; this cannot be undone" };
 
 export const lifecycleCommands: readonly Command[] = [
-  {
-    path: ["store", "leave"],
-    json: "Store",
-    group: "store",
-    summary: "Leave a root store; this node keeps its copy for 30 days",
-    positionals: STORE,
-    flags: [
-      YES,
-      { name: "person", help: "take your other devices and your recovery phrase out too" },
-      ...phraseFlags("with --person: act with your recovery phrase, which outranks your devices"),
-      { name: "force", help: "with --person: do not fetch what only your other devices hold" },
-    ],
-    run: leave,
-  },
   {
     path: ["store", "archive"],
     json: "ArchiveReply",
@@ -87,34 +71,6 @@ export const lifecycleCommands: readonly Command[] = [
   },
 ];
 
-async function leave(context: Context, args: CommandArguments): Promise<void> {
-  const { output, signal } = context;
-  const store = await namedStore(context, args);
-  const isPerson = args.has("person");
-  if (!isPerson && (wantsPhrase(args) || args.has("force")))
-    throw new UsageError("--phrase and --force need --person");
-  // The node refuses a child store, and a second call only repeats the first.
-  if (store.parentId.length === 0 && store.status !== "leaving" && store.status !== "left")
-    await confirm(context, args, {
-      store,
-      effect: (name) =>
-        `${isPerson ? "all your devices" : "this node"} will leave ${name}, and only an admin can let ${isPerson ? "you" : "it"} back in`,
-    });
-  const phrase =
-    wantsPhrase(args) && (await (await import("../people/read-phrase.ts")).readPhrase(context, args));
-  context.progress("telling the other members");
-  const client = await context.client();
-  const request = { store: storeKey(store) };
-  const leaving = isPerson
-    ? client.store.leaveAsPerson(
-        { ...request, force: args.has("force"), ...(phrase && { phrase }) },
-        { signal },
-      )
-    : client.store.leave(request, { signal });
-  const left = await leaving.catch(explainOldNode);
-  output.show("Store", left, () => [oneLine(left.statusText)]);
-}
-
 async function setStatus(
   context: Context,
   args: CommandArguments,
@@ -135,21 +91,21 @@ async function setStatus(
       to === undefined
         ? client.store[verb](request, { signal })
         : client.store.announceMove({ ...request, to, force: args.has("force") }, { signal });
-    const reply = await changing.catch(explainOldNode);
+    const reply = await changing;
     const was = store.status === reply.store!.status ? "was already" : "is";
     output.show("ArchiveReply", reply, () => [`${labelOf(store)} ${was} ${reply.store!.status || "open"}`]);
+    for (const text of reply.store!.warnings) output.warn(text);
     if (verb === "destroy") output.note('each member removes its own copy with "store delete"');
-    const names = reply.outdated.map(({ name, peer }) => name || shortHex(peer)).join(", ");
-    if (verb !== "unarchive" && names !== "")
-      output.warn(`it stays open on ${names} until Lattice is updated there`);
   });
 }
 
 async function deleteCopy(context: Context, args: CommandArguments): Promise<void> {
   const { output, session, signal } = context;
   const store = await namedStore(context, args);
-  // The node says why a store is not open, and what to do.
+  // The node says why a store is not open, and what to do. With --force, it also decides alone, because only it knows a
+  // partly imported store.
   if (
+    !args.has("force") &&
     store.parentId.length === 0 &&
     store.problem === "" &&
     isInUse(store) &&
@@ -157,7 +113,7 @@ async function deleteCopy(context: Context, args: CommandArguments): Promise<voi
   )
     throw new LatticeError(
       "failed-precondition",
-      `${labelOf(store)} is in use: run "store leave" or "store destroy" first`,
+      `${labelOf(store)} is in use: run "team leave TEAM" or "team destroy TEAM" first`,
     );
   await confirm(context, args, {
     store,
@@ -165,8 +121,8 @@ async function deleteCopy(context: Context, args: CommandArguments): Promise<voi
   });
   const client = await context.client();
   const request = { store: storeKey(store), force: args.has("force") };
-  const reply = await client.store.delete(request, { signal }).catch(explainOldNode);
-  const { stores } = await client.store.list({}, { signal });
+  const reply = await client.store.delete(request, { signal });
+  const { stores } = await client.store.list({ inner: true }, { signal });
   const { current } = session;
   if (current !== undefined && !stores.some((each) => storeHex(each) === storeHex(current)))
     session.select(undefined);
@@ -180,14 +136,11 @@ async function syncChildren(context: Context, args: CommandArguments): Promise<v
     throw new UsageError('PATTERN is empty; use all, none, or names such as "notes,photos-*"');
   const store = await context.store();
   const request = { store: storeKey(store), pattern: pattern ?? "" };
-  const reply = await (await context.client()).store.syncChildren(request, { signal }).catch(explainOldNode);
+  const reply = await (await context.client()).store.syncChildren(request, { signal });
   output.show("SyncChildrenReply", reply, () => [
     `fetches: ${oneLine(reply.pattern)}`,
     ...alignRows(reply.children.map((child) => [childLabel(child), choiceText(child)])),
   ]);
-  const data = reply.children.find(({ storeId: id }) => storeHex({ id }) === storeHex(dataOf(store)));
-  if (data?.wanted === false)
-    output.warn(`the team's own data is in "${data.firstName}": add that name to the pattern`);
   if (pattern === undefined || reply.pattern === "all" || reply.pattern === "none") return;
   const known = new Set(reply.children.flatMap(({ name, firstName }) => [name, firstName]));
   for (const name of reply.pattern.split(","))

@@ -1,9 +1,7 @@
 import { UsageError } from "../errors.ts";
-import { LatticeError } from "@lattice/model/errors";
 import { parseDurationMs } from "../line/duration.ts";
 import { PAGE_FLAG, showInvite } from "../people/show-invite.ts";
 import { storeKey } from "../session/store-key.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import { rejectStraySecret } from "../line/pasted-secrets.ts";
 import type { Command } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
@@ -22,7 +20,7 @@ export const peerCommands: readonly Command[] = [
       const reply = await (await context.client()).store.listPeers(request, { signal: context.signal });
       const { output } = context;
       if (output.json) return output.show("ListPeersReply", reply);
-      const { memberLines, phraseLines } = await import("../people/member-lines.ts");
+      const { byPerson, memberLines, phraseLines } = await import("../people/member-lines.ts");
       const rowsOf = (peers: typeof reply.peers) =>
         peers.map(({ problem: _, via: __, ...row }) => ({
           ...row,
@@ -30,12 +28,16 @@ export const peerCommands: readonly Command[] = [
           forkCount: row.forkCount || undefined,
           addresses: output.verbose ? row.addresses : [],
         }));
-      output.lines(memberLines("peers", rowsOf(reply.peers), output));
+      output.lines(memberLines("peers", byPerson(rowsOf(reply.peers), reply.people), output));
       if (reply.keepers.length > 0)
         output.lines([
           "",
           output.paint("title", "keepers:"),
-          ...memberLines("peers", rowsOf(reply.keepers), output),
+          ...memberLines(
+            "peers",
+            rowsOf(reply.keepers).map((keeper) => [keeper]),
+            output,
+          ),
         ]);
       if (reply.phrases !== undefined)
         output.lines([
@@ -47,7 +49,7 @@ export const peerCommands: readonly Command[] = [
         output.lines([
           "",
           output.paint("title", "former members:"),
-          ...memberLines("former", reply.former, output),
+          ...memberLines("former", byPerson(reply.former, reply.people), output),
         ]);
       const { about, labelOf } = await import("../doctor/steps.ts");
       for (const { check, text, remedy } of [...reply.peers, ...reply.keepers].flatMap((peer) =>
@@ -64,11 +66,7 @@ export const peerCommands: readonly Command[] = [
     positionals: [{ name: "address" }],
     async run({ client, output, signal }, args) {
       rejectStraySecret("peer connect", args.text("address"));
-      const reply = await (
-        await client()
-      ).node
-        .connectPeer({ address: args.text("address") }, { signal })
-        .catch(explainOldNode);
+      const reply = await (await client()).node.connectPeer({ address: args.text("address") }, { signal });
       const { labelOf } = await import("../doctor/steps.ts");
       output.show("ConnectPeerReply", reply, () => [`connected to ${labelOf(reply)}`]);
       if (!reply.member)
@@ -110,16 +108,10 @@ export const peerCommands: readonly Command[] = [
       await showInvite(context, {
         args,
         hasQrCode: args.has("qr"),
-        create: async (store) => {
-          const reply = await (
+        create: async (store) =>
+          await (
             await client()
-          ).store.invite({ store, role, expiresInMs, ...(uses > 1 && { uses }) }, { signal });
-          if (uses === (reply.uses ?? 1)) return reply;
-          throw new LatticeError(
-            "unimplemented",
-            "the running node is too old for --uses, and has made an invite for one: restart it",
-          );
-        },
+          ).store.invite({ store, role, expiresInMs, ...(uses > 1 && { uses }) }, { signal }),
       });
       await (await import("../teams/welcome.ts")).remindOfPhrase(context);
     },
@@ -132,7 +124,7 @@ export const peerCommands: readonly Command[] = [
     async run(context) {
       const request = { store: storeKey(await context.store()) };
       const client = await context.client();
-      const reply = await client.store.link(request, { signal: context.signal }).catch(explainOldNode);
+      const reply = await client.store.link(request, { signal: context.signal });
       context.output.show("LinkReply", reply, () => [reply.link]);
     },
   },

@@ -1,8 +1,7 @@
 /** The commands for stores with a window. */
 import { LatticeError, reason, reasonOf } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import { assertNewNode, explainOldNode } from "../compat/old-node.ts";
-import { bytesOfWord } from "../fields/value.ts";
+import { readBytes } from "../files/read-input.ts";
 import type { Context } from "../line/context.ts";
 import { parseDurationMs } from "../line/duration.ts";
 import type { Flag } from "../line/flags.ts";
@@ -53,7 +52,7 @@ export const pruningCommands: readonly Command[] = [
         ...(args.value("replace") !== undefined && { replace: args.value("replace")! }),
       };
       const { store } = await context.client();
-      await show(context, await store.prune(request, { signal: context.signal }).catch(explainOldNode));
+      await show(context, await store.prune(request, { signal: context.signal }));
     },
   },
   {
@@ -87,25 +86,19 @@ export const pruningCommands: readonly Command[] = [
         ...(keepMs !== undefined && { keepMs: BigInt(keepMs) }),
       };
       const { store } = await context.client();
-      await show(
-        context,
-        await store.keepArchives(request, { signal: context.signal }).catch(explainOldNode),
-      );
+      await show(context, await store.keepArchives(request, { signal: context.signal }));
     },
   },
 ];
 
 /** Returns the field of a request for `--window`. */
-export async function windowField(context: Context, args: CommandArguments): Promise<{ windowMs?: bigint }> {
+export function windowField(args: CommandArguments): { windowMs?: bigint } {
   const text = args.value("window");
-  if (text === undefined) return {};
-  const windowMs = BigInt(parseDurationMs(text));
-  await assertNewNode(context, "--window");
-  return { windowMs };
+  return text === undefined ? {} : { windowMs: BigInt(parseDurationMs(text)) };
 }
 
 async function erase(context: Context, args: CommandArguments): Promise<void> {
-  const text = args.maybeText("key");
+  const text = args.bytesWord("key");
   if (!args.has("yes"))
     throw new LatticeError(
       "failed-precondition",
@@ -114,10 +107,10 @@ async function erase(context: Context, args: CommandArguments): Promise<void> {
   const request = {
     store: storeKey(await context.store()),
     force: args.has("force"),
-    ...(text !== undefined && { key: bytesOfWord(text, "key", await context.input([text])) }),
+    ...(text !== undefined && { key: await readBytes(context, text, { name: "key" }) }),
   };
   const { store } = await context.client();
-  const erasing = store.erase(request, { signal: context.signal }).catch(explainOldNode);
+  const erasing = store.erase(request, { signal: context.signal });
   const window = await erasing.catch(explainUnfinished);
   await show(context, window);
   for (const warning of window.warnings) context.output.warn(warning);

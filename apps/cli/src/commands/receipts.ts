@@ -2,7 +2,6 @@
 import type { Context } from "../line/context.ts";
 import { parseDurationMs } from "../line/duration.ts";
 import { storeKey } from "../session/store-key.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import { WAIT_FLAGS, WAIT_TIMEOUT_FLAG, waitFor, waitTimeoutMs, writeAndWait } from "../session/wait.ts";
 import type { Command } from "./command.ts";
 
@@ -18,7 +17,7 @@ export const receiptCommands: readonly Command[] = [
       const awayMs = away === undefined ? 0n : BigInt(parseDurationMs(away));
       const request = { store: storeKey(await context.store()), awayMs, refresh: true };
       const { store } = await context.client();
-      const reply = await store.receipts(request, { signal: context.signal }).catch(explainOldNode);
+      const reply = await store.receipts(request, { signal: context.signal });
       const { receiptLines } = await import("../print/receipts.ts");
       context.output.show("ReceiptsReply", reply, () => receiptLines(reply, context.output));
     },

@@ -21,20 +21,18 @@ import { doctorCommand } from "./doctor.ts";
 import { explainCommand } from "./explain.ts";
 import { filesCommand } from "./files.ts";
 import { identityCommands } from "./identity.ts";
-import { joinCommand } from "./join.ts";
 import { hostingCommands } from "./keepers/hosting.ts";
 import { keeperCommands } from "./keepers/keeper.ts";
 import { lifecycleCommands } from "./lifecycle.ts";
 import { pruningCommands } from "./pruning.ts";
 import { nodeCommands } from "./node.ts";
 import { peerCommands } from "./peer.ts";
-import { ownDeviceCommands } from "./people/device.ts";
-import { personCommands } from "./people/person.ts";
 import { receiptCommands, withWait } from "./receipts.ts";
 import { restoreCommand, revertCommand } from "./restore.ts";
 import { roleCommands } from "./roles.ts";
 import { shellCommands } from "./shell.ts";
 import { storeCommands } from "./store.ts";
+import { rejectReplacedCommand } from "./successors.ts";
 import { accountBackupCommands } from "./teams/account-backup.ts";
 import { accountCommands } from "./teams/account.ts";
 import { noticeCommands } from "./teams/notices.ts";
@@ -64,9 +62,6 @@ export const COMMANDS: readonly Command[] = [
   ...peerCommands,
   ...roleCommands,
   ...whyCommands,
-  ...personCommands,
-  ...ownDeviceCommands,
-  joinCommand,
   ...keeperCommands,
   ...hostingCommands,
   ...clusterCommands,
@@ -101,6 +96,7 @@ export function halfCommand(words: readonly string[]): readonly string[] | undef
 export function rejectHalfCommand(words: readonly string[]): void {
   const half = halfCommand(words);
   if (half === undefined) return;
+  rejectReplacedCommand(words);
   const name = half.join(" ");
   const nexts = new Set(commandsBelow(half).map((command) => command.path[half.length]!));
   const next = words[half.length];
@@ -170,7 +166,7 @@ export function parseCommand(
 
 /** A user may paste a recovery phrase into such a command by mistake. */
 export function isAboutPeople({ group }: Command): boolean {
-  return ["team", "account", "person", "peer", "join"].includes(group);
+  return ["team", "account", "peer"].includes(group);
 }
 
 function noPast({ group }: Command): UsageError {

@@ -1,9 +1,8 @@
 /** Implements `store restore` and `store revert`, which write earlier values again: those of a time, or those before some writes. */
 import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import { explainOldNode } from "../compat/old-node.ts";
 import { UsageError } from "../errors.ts";
-import { bytesOfWord } from "../fields/value.ts";
+import { readBytes } from "../files/read-input.ts";
 import type { Context } from "../line/context.ts";
 import { parseMomentMs } from "../line/moment.ts";
 import type { Noun } from "../print/restore.ts";
@@ -45,8 +44,8 @@ export const revertCommand: Command = {
 async function restore(context: Context, args: CommandArguments): Promise<void> {
   const { output, signal } = context;
   const atMs = parseMomentMs(args.text("time"), Date.now());
-  const word = args.maybeText("prefix");
-  const prefix = bytesOfWord(word ?? "", "PREFIX", await context.input([word ?? ""]));
+  const word = args.bytesWord("prefix");
+  const prefix = await readBytes(context, word ?? "", { name: "PREFIX", mayBeEmpty: true });
   // An empty prefix often comes from an unset variable in a script.
   if (word !== undefined && prefix.length === 0)
     throw new UsageError("PREFIX is empty; leave it out to restore all keys");
@@ -54,7 +53,7 @@ async function restore(context: Context, args: CommandArguments): Promise<void> 
   const store = storeKey(await context.store());
   const request = { store, atMs: BigInt(atMs), prefix: await inCircle(context, args, prefix), dryRun };
   const noun = await nounOf(context);
-  const reply = await (await context.client()).store.restore(request, { signal }).catch(explainOldNode);
+  const reply = await (await context.client()).store.restore(request, { signal });
   const { countsText, missingFilesText, restoreLines } = await import("../print/restore.ts");
   if (dryRun && !args.has("dry-run") && changeCountOf(reply) > 0)
     throw new LatticeError(
@@ -81,7 +80,7 @@ async function revert(context: Context, args: CommandArguments): Promise<void> {
   const dryRun = args.has("dry-run");
   const request = { store: storeKey(await context.store()), writes: [...args.list("write")], dryRun };
   const noun = await nounOf(context);
-  const reply = await (await context.client()).store.revert(request, { signal }).catch(explainMissing);
+  const reply = await (await context.client()).store.revert(request, { signal });
   const { keptAdvice, missingFilesText, revertLines } = await import("../print/restore.ts");
   for (const text of reply.warnings) output.warn(text);
   output.show("RevertReply", reply, () => revertLines(reply, { isDone: !dryRun, noun, output }));
@@ -96,12 +95,6 @@ async function nounOf(context: Context): Promise<Noun> {
     .values()
     .some(({ request }) => request.fields.some(({ name }) => name === "table"));
   return hasTables ? "row" : "key";
-}
-
-/** A store type that cannot revert fails with the same code as an old node, but names itself. */
-function explainMissing(error: unknown): never {
-  if ("type" in LatticeError.from(error).details) throw error;
-  return explainOldNode(error);
 }
 
 function changeCountOf({ addedCount, changedCount, deletedCount }: daemon.RestoreStoreReply): number {

@@ -1,5 +1,5 @@
 /** The commands that change who may do what in a store. */
-import { counted, LatticeError } from "@lattice/model";
+import { counted, equalBytes, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { LatticeClient } from "@lattice/rpc";
 import type { Context } from "../line/context.ts";
@@ -7,7 +7,6 @@ import type { Flag } from "../line/flags.ts";
 import { parseMomentMs } from "../line/moment.ts";
 import { phraseFlags, wantsPhrase } from "../people/phrase-flags.ts";
 import { storeKey } from "../session/store-key.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import { WAIT_FLAGS } from "../session/wait.ts";
 import type { Command, CommandArguments } from "./command.ts";
 import { refreshReceipts } from "./receipts.ts";
@@ -66,18 +65,16 @@ export const roleCommands: readonly Command[] = [
     path: ["peer", "revoke"],
     json: "RoleReply",
     group: "peer",
-    summary: "Remove a member with all its devices; only its writes that this node has keep their effect",
+    summary:
+      'Remove a member, or one device such as "ben (phone)"; only its writes that this node has keep their effect',
     positionals: [{ name: "member", completes: "member" }],
-    flags: [...CUT_FLAGS, FORCE_FLAG],
-    run: (context, args) =>
-      changeRole(context, args, {
-        removes: "person",
-        send: ({ store }, cut) =>
-          store.revoke(
-            { ...cut, member: args.text("member"), force: args.has("force") },
-            { signal: context.signal },
-          ),
-      }),
+    flags: [
+      { name: "device", help: "with a key: remove only that device or phrase, and not its whole person" },
+      KEEP_FLAG,
+      ...CUT_FLAGS,
+      FORCE_FLAG,
+    ],
+    run: revoke,
   },
   {
     path: ["peer", "readmit"],
@@ -104,7 +101,6 @@ export const roleCommands: readonly Command[] = [
         value: "TIME",
         help: "keep the writes before this time instead: 2026-03-14T09:30, or 2h",
       },
-      { name: "yes", help: "go on although members with older software pause" },
       ...WAIT_FLAGS,
     ],
     run: async (context, args) => (await import("../people/keep-writes.ts")).keepWrites(context, args),
@@ -125,8 +121,33 @@ export const roleCommands: readonly Command[] = [
   },
 ];
 
+async function revoke(context: Context, args: CommandArguments): Promise<void> {
+  const { signal } = context;
+  const member = args.text("member");
+  const keep = [...args.values("keep")];
+  const force = args.has("force");
+  // Only the removal of a device can keep others.
+  const isDevice = args.has("device") || keep.length > 0;
+  let reply: daemon.RoleReply | undefined;
+  await changeRole(context, args, {
+    removes: "person",
+    send: async ({ store }, cut) =>
+      (reply = await (isDevice
+        ? store.revokeDevice({ ...cut, device: member, keep, force }, { signal })
+        : store.revoke({ ...cut, member, force }, { signal }))),
+  });
+  if (reply?.ofDevice === true) await noteIfInAccount(context, reply.peer);
+}
+
+async function noteIfInAccount({ client, output, signal }: Context, device: Uint8Array): Promise<void> {
+  // The device is removed, so the command must not fail over a hint.
+  const account = await (await client()).node.getAccount({}, { signal }).catch(() => undefined);
+  if (account?.state === "active" && account.devices.some(({ peer }) => equalBytes(peer, device)))
+    output.note('the device stays in your account; "account remove-device" removes it from all your teams');
+}
+
 interface RoleChange {
-  readonly removes: "nothing" | "person" | "device";
+  readonly removes: "nothing" | "person";
   readonly send: (
     client: LatticeClient,
     cut: Omit<daemon.RevokeRequest, "member" | "force">,
@@ -134,11 +155,7 @@ interface RoleChange {
 }
 
 /** Runs a command that has `CUT_FLAGS`. */
-export async function changeRole(
-  context: Context,
-  args: CommandArguments,
-  change: RoleChange,
-): Promise<void> {
+async function changeRole(context: Context, args: CommandArguments, change: RoleChange): Promise<void> {
   const { output } = context;
   const since = args.value("since");
   const sinceMs = since === undefined ? 0 : parseMomentMs(since, Date.now());
@@ -152,7 +169,7 @@ export async function changeRole(
     ...(await phraseField(context, args)),
   };
   const send = (dryRun: boolean): Promise<daemon.RoleReply> =>
-    change.send(client, { ...cut, dryRun, evictAdmitted: dryRun || args.has("yes") }).catch(explainOldNode);
+    change.send(client, { ...cut, dryRun, evictAdmitted: dryRun || args.has("yes") });
   const { roleChangeLines } = await import("../print/role-change.ts");
   const show = (reply: daemon.RoleReply): void =>
     showReply(
@@ -165,7 +182,7 @@ export async function changeRole(
     show(await send(true));
     return output.note("nothing has changed yet");
   }
-  if (!args.has("yes")) await assertReversible(await send(true), { ...change, keepAdmitted });
+  if (!args.has("yes")) await assertReversible(await send(true), { keepAdmitted });
   if (change.removes !== "nothing" && !args.has("force"))
     context.progress("fetching what only the member holds; to remove it at once, cancel and add --force");
   await writeToRoot(context, { store, args }, async () => show(await send(false)));
@@ -183,17 +200,14 @@ function showReply({ output }: Context, reply: daemon.RoleReply, lines: readonly
 
 async function assertReversible(
   plan: daemon.RoleReply,
-  { keepAdmitted, removes }: Pick<RoleChange, "removes"> & { keepAdmitted: boolean },
+  { keepAdmitted }: { keepAdmitted: boolean },
 ): Promise<void> {
   const { labelOf } = await import("../doctor/steps.ts");
   const cutCount = plan.cuts.reduce((sum, each) => sum + Number(each.cutCount + (each.finalCount ?? 0n)), 0);
   const dropped = keepAdmitted ? [] : plan.admitted.filter(({ cut }) => cut);
-  const paused = plan.outdated.map(labelOf).join(", ");
-  const added = removes === "device" ? plan.devices.filter((name) => name !== plan.name) : [];
+  const added = plan.ofDevice === true ? plan.devices.filter((name) => name !== plan.name) : [];
   const effects = [
     added.length > 0 && `${added.join(", ")} will be removed too, unless you add --keep DEVICE`,
-    plan.raisesFence &&
-      `the store will need a newer Lattice than 0.1${paused && `, so ${paused} may show old values until updated`}`,
     cutCount > 0 && `${counted(cutCount, "write")} of ${labelOf(plan)} will have no effect`,
     dropped.length > 0 && `${dropped.map(labelOf).join(", ")} will lose the role that it granted`,
   ].filter((effect) => effect !== false);
@@ -210,7 +224,7 @@ async function readmit(context: Context, args: CommandArguments): Promise<void> 
   const store = await context.store();
   const request = { store: storeKey(store), member: args.text("member"), role: args.maybeText("role") ?? "" };
   await writeToRoot(context, { store, args }, async () => {
-    const reply = await client.store.readmit(request, { signal }).catch(explainOldNode);
+    const reply = await client.store.readmit(request, { signal });
     const { roleLines } = await import("../print/role-change.ts");
     showReply(context, reply, roleLines(reply, output.paint));
     output.note(
@@ -234,7 +248,7 @@ async function handOver(context: Context, args: CommandArguments): Promise<void>
   const request = { store: storeKey(store), member, dryRun, ...(await phraseField(context, args)) };
   const { handOverLines } = await import("../print/role-change.ts");
   const send = async (): Promise<void> => {
-    const reply = await client.store.handOver(request, { signal }).catch(explainOldNode);
+    const reply = await client.store.handOver(request, { signal });
     showReply(context, reply, handOverLines(reply, { isDone: !dryRun, paint: output.paint }));
   };
   await (dryRun ? send() : writeToRoot(context, { store, args }, send));

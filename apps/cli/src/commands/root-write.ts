@@ -11,7 +11,7 @@ export async function writeToRoot(
   { store, args }: { store: daemon.Store; args: CommandArguments },
   write: () => Promise<void>,
 ): Promise<void> {
-  const { stores } = await (await context.client()).store.list({}, { signal: context.signal });
+  const { stores } = await (await context.client()).store.list({ inner: true }, { signal: context.signal });
   const present = stores.find((each) => storeKey(each) === storeKey(store)) ?? store;
   const root = ancestry(present, stores).at(-1)!;
   warnIfRemoved(context, root);

@@ -47,7 +47,7 @@ export const shellCommands: readonly Command[] = [
     group: "shell",
     summary: "Show the first steps, or explain a command",
     positionals: [{ name: "command", optional: true, rest: true, completes: "command" }],
-    flags: [{ name: "all", help: "list all commands and flags, and the methods of the store" }],
+    flags: [{ name: "all", help: "list the commands and flags of a node, and the methods of the store" }],
     run: (context, args) => context.help(args.list("command"), { wantsAll: args.has("all") }),
   },
   {

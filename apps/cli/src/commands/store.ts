@@ -2,15 +2,13 @@ import { counted, LatticeError } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { daemon } from "@lattice/proto";
 import { UsageError } from "../errors.ts";
-import { ENCRYPT_FLAG, encryptField } from "../keepers/encrypt-flag.ts";
-import { offerPhrase } from "../people/offer-phrase.ts";
+import { ENCRYPT_FLAG } from "../keepers/encrypt-flag.ts";
 import { collectPages, LIMIT_FLAGS, limitOf } from "../session/pages.ts";
 import { oneLine } from "../print/text.ts";
-import { ancestry, dataOf, isInUse } from "../session/store-family.ts";
+import { ancestry, isInUse } from "../session/store-family.ts";
 import { storeHex, storeKey } from "../session/store-key.ts";
 import type { Context } from "../line/context.ts";
 import { typeNamed } from "../line/type-named.ts";
-import { assertNewNode, explainOldNode } from "../compat/old-node.ts";
 import { WAIT_FLAGS, writeAndWait } from "../session/wait.ts";
 import type { Command, CommandArguments } from "./command.ts";
 import { WINDOW_FLAG, windowField } from "./pruning.ts";
@@ -25,7 +23,7 @@ export const storeCommands: readonly Command[] = [
     summary: "Create a store below the selected one, and select it (prompt and scripts only)",
     positionals: [{ name: "name", optional: true }],
     flags: [
-      { name: "root", help: "create a root store with its own members" },
+      { name: "root", help: "create a plain team, which keeps its whole history" },
       { name: "type", value: "TYPE", help: "store type, such as rows (see: node types)", completes: "type" },
       { name: "parent", value: "STORE", help: "create it below this store", completes: "store" },
       WINDOW_FLAG,
@@ -92,7 +90,7 @@ export const storeCommands: readonly Command[] = [
     path: ["store", "sync"],
     json: "SyncReply",
     group: "store",
-    summary: "Sync with all reachable members now",
+    summary: "Sync writes and files with all reachable members now",
     async run(context) {
       const request = { store: storeKey(await context.store()) };
       const { store } = await context.client();
@@ -109,7 +107,7 @@ export const storeCommands: readonly Command[] = [
       if (isRefused && (kind === "removed" || kind === "left"))
         throw new LatticeError("permission-denied", statusText);
       for (const text of reply.warnings) output.warn(text);
-      output.show("SyncReply", output.json ? reply : { ...reply, warnings: [] });
+      output.show("SyncReply", output.json ? reply : { ...reply, warnings: [], missing: [] });
       const { syncProblem } = await import("../print/store-status.ts");
       const problem = syncProblem(reply);
       if (problem !== undefined) throw problem;
@@ -159,14 +157,13 @@ export const storeCommands: readonly Command[] = [
           "a root store keeps its whole history: add --into STORE to give the copy a window",
         );
       if (parent === "") throw new UsageError("--into needs the name of a store");
-      if (parent !== undefined) await assertNewNode(context, "--into");
       const request = {
         store: storeKey(await context.store()),
         name: args.text("name"),
         acceptIncomplete: args.has("accept-incomplete"),
-        ...(parent !== undefined && { parent }),
-        ...(await windowField(context, args)),
-        ...(await encryptField(context, args)),
+        ...(parent === undefined ? { inAccount: true } : { parent }),
+        ...windowField(args),
+        ...(args.has("encrypt") && { encrypt: true }),
       };
       const store = await (await context.client()).store.copy(request, { signal });
       for (const text of store.warnings) output.warn(text);
@@ -183,7 +180,7 @@ export const storeCommands: readonly Command[] = [
       const { output, signal } = context;
       const request = { store: storeKey(await context.store()) };
       const client = await context.client();
-      const reply = await client.store.resumeWrites(request, { signal }).catch(explainOldNode);
+      const reply = await client.store.resumeWrites(request, { signal });
       output.show("ResumeWritesReply", reply, () => []);
       output.note(
         reply.storeCount === 0
@@ -202,18 +199,13 @@ export const storeCommands: readonly Command[] = [
     async run(context, args) {
       const limit = limitOf(args);
       const client = await context.client();
-      const selected = await context.store();
-      const store = storeKey(selected);
+      const store = storeKey(await context.store());
       const fetchPage = (page: { limit: number; cursor: Uint8Array }) =>
         client.store.history({ store, ...page }, { signal: context.signal });
       const page = await collectPages(fetchPage, limit);
       const { historyLines } = await import("../print/history.ts");
       context.output.show("IntentionPage", page, () => historyLines(page.intentions, context.output));
       if (page.next.length > 0) context.output.noteMore(`showing the latest ${limit}; --all shows all`);
-      if (selected.dataId !== undefined)
-        context.output.note(
-          `the team's data has a history of its own: add --store ${storeKey(dataOf(selected))}`,
-        );
     },
   },
   {
@@ -257,8 +249,8 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
     name: args.maybeText("name") ?? "",
     type: await typeNamed(context, args.value("type") ?? ""),
     parent: parent ?? (selected === undefined ? "" : storeKey(selected)),
-    ...(await windowField(context, args)),
-    ...(await encryptField(context, args)),
+    ...windowField(args),
+    ...(args.has("encrypt") && { encrypt: true }),
   };
   if (request.parent === "" && request.windowMs !== undefined)
     throw new UsageError(
@@ -268,14 +260,13 @@ async function createStore(context: Context, args: CommandArguments): Promise<vo
     throw new UsageError("a new root store has no other members to wait for; leave out --wait");
   // The parent's log has the genesis of the child.
   await writeAndWait(context, { given: (flag) => args.values(flag), store: request.parent }, async () => {
-    const store = await client.store.create(request, { signal });
+    const store = await client.store.create({ ...request, inAccount: true }, { signal });
     for (const text of store.warnings) output.warn(text);
     if (session.options.mode === "one-shot") session.select(store);
     else selectStore(session, store);
     const isShown = session.options.mode === "one-shot" || output.verbose;
     output.show("Store", store, () => (isShown ? [storeKey(store)] : []));
   });
-  if (request.parent === "") await offerPhrase(context);
 }
 
 /** Skips stores that are not in use, unless the user has named one. Undefined means a new root store. */
@@ -284,7 +275,7 @@ async function defaultParent(context: Context): Promise<daemon.Store | undefined
   if (storeQuery !== undefined) return await context.store();
   const selected = await session.seekStore(signal);
   if (selected === undefined || session.options.store !== undefined) return selected;
-  const { stores } = await (await context.client()).store.list({}, { signal });
+  const { stores } = await (await context.client()).store.list({ inner: true }, { signal });
   const present = stores.find((store) => storeHex(store) === storeHex(selected)) ?? selected;
   const parent = ancestry(present, stores).find(isInUse);
   if (parent !== present) {
@@ -318,8 +309,10 @@ async function adviseMove(context: Context, copy: daemon.Store): Promise<void> {
   const client = await context.client();
   const { peers } = await client.store.listPeers({ store: storeKey(original) }, { signal: context.signal });
   const [from, to] = [original, copy].map((each) => shortForm(storeKey(each)));
-  if (peers.length > 1)
-    context.output.note(
-      `if the team moves, add any keepers to the copy, then invite the others, and tell them with "store archive ${from!} --moved-to ${to!}"`,
-    );
+  if (peers.length <= 1) return;
+  const { role } = await client.store.status({ store: storeKey(original) }, { signal: context.signal });
+  const last = ["admin", "owner"].includes(role)
+    ? `tell them with "store archive ${from!} --moved-to ${to!}"`
+    : `run "team leave ${from!}"`;
+  context.output.note(`if the team moves, add any keepers to the copy, then invite the others, and ${last}`);
 }

@@ -74,7 +74,6 @@ export const transferCommands: readonly Command[] = [
       { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: put TEXT before each key" },
       { name: "encoding", value: "NAME", help: "JSON Lines, CSV: text encoding, such as shift_jis" },
       { name: "skip-invalid", help: "JSON Lines, CSV: report invalid lines and import the others" },
-      { name: "restart", help: "no effect: an import always compares all lines with the store" },
       { name: "delimiter", value: "CHAR", help: "CSV: the character between cells, or tab" },
       {
         name: "text",

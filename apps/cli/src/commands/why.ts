@@ -2,7 +2,6 @@
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { storeKey } from "../session/store-key.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import type { Command } from "./command.ts";
 
 export const whyCommands: readonly Command[] = [
@@ -30,7 +29,7 @@ async function why(context: Context, member: string): Promise<void> {
   const { output, signal } = context;
   const request = { store: storeKey(await context.store()), member };
   context.progress("trying to sync");
-  const reply = await (await context.client()).store.why(request, { signal }).catch(explainOldNode);
+  const reply = await (await context.client()).store.why(request, { signal });
   const { whyFindings } = await import("../doctor/steps.ts");
   const { findingLines, throwIfProblems } = await import("../print/findings.ts");
   const findings = whyFindings(reply, { isOfMember: member !== "" && reply.members.length > 0 });

@@ -7,13 +7,13 @@ import type { FieldInfo } from "@protobuf-ts/runtime";
 import { shortHex } from "@lattice/model/internal/short-form";
 import { COMMANDS, findCommand } from "../commands/registry.ts";
 import { lineFlagsOf, type Command } from "../commands/command.ts";
-import { positionalFields } from "../fields/arguments.ts";
+import { positionalFields, takesText } from "../fields/arguments.ts";
 import { pairsFieldOf } from "../fields/json-words.ts";
 import { isBool } from "../fields/message.ts";
 import { kebabCase, valuesOptionOf } from "../fields/names.ts";
 import { takeFlags, type Completes, type Flag } from "../line/flags.ts";
 import { LINE_FLAGS } from "../line/invocation.ts";
-import type { Candidate } from "./candidate.ts";
+import { isTypable, type Candidate, type TypedWords } from "./candidate.ts";
 import { knownValues } from "./known-values.ts";
 import { memberCandidates, type MemberKind } from "./member-candidates.ts";
 import { COLOR_CHOICES } from "../print/paint.ts";
@@ -29,33 +29,28 @@ import { splitWords } from "../line/tokenizer.ts";
 
 const ROLES = ["reader", "writer", "admin", "owner"];
 
-export interface TypedWords {
-  readonly before: readonly string[];
-  /** The word being typed, so far. */
-  readonly last: string;
-  /** Flags that are valid here in addition to those of every line. */
-  readonly flags?: readonly Flag[];
-}
-
 /** Returns what readline needs: the complete words, and the part of the line that they replace. */
 export async function complete(line: string, session: Session): Promise<[string[], string]> {
   const typed = typedWords(line);
   const found = await candidates(typed, session);
-  const words = found.map(({ word }) => (word.endsWith("=") ? word : `${quoteWord(word)} `));
+  const words = found.map(({ word, isStart }) => quoteWord(word) + (isStart === true ? "" : " "));
   return [words, line.slice(splitWords(line).lastStart)];
 }
 
-export function typedWords(line: string): TypedWords {
+function typedWords(line: string): TypedWords {
   const { words, lastStart } = splitWords(line);
   const isNew = lastStart === line.length;
   return { before: isNew ? words : words.slice(0, -1), last: isNew ? "" : words.at(-1)! };
 }
 
-/** Returns the candidates that start with the typed text, sorted. */
+/** Returns the candidates that start with the typed text, sorted. None has a control character. */
 export async function candidates(typed: TypedWords, session: Session): Promise<readonly Candidate[]> {
   const all = await new Completion(typed, session).candidates();
   const hits = new Map<string, Candidate>();
-  for (const candidate of all) if (candidate.word.startsWith(typed.last)) hits.set(candidate.word, candidate);
+  for (const candidate of all) {
+    const { word } = candidate;
+    if (word !== "" && word.startsWith(typed.last) && escapeText(word) === word) hits.set(word, candidate);
+  }
   return [...hits.values()].toSorted((a, b) => (a.word < b.word ? -1 : 1));
 }
 
@@ -66,6 +61,8 @@ class Completion {
   readonly #words: readonly string[];
   readonly #store: string | undefined;
   readonly #command: Command | undefined;
+  /** The words after `--`; undefined without it. */
+  readonly #literal: readonly string[] | undefined;
 
   constructor(typed: TypedWords, session: Session) {
     this.#typed = typed;
@@ -77,10 +74,13 @@ class Completion {
     const given = this.#command === undefined ? first : takeKnown(typed.before, all);
     this.#words = given.words;
     this.#store = given.store;
+    const end = typed.before.indexOf("--");
+    this.#literal = end < 0 ? undefined : typed.before.slice(end + 1);
   }
 
   async candidates(): Promise<readonly Candidate[]> {
     const { before, last } = this.#typed;
+    if (this.#literal !== undefined) return this.#afterDashes();
     const awaited = this.#flags().find(
       (flag) => `--${flag.name}` === before.at(-1) && flag.value !== undefined,
     );
@@ -96,6 +96,12 @@ class Completion {
     return this.#words.length === 0 ? this.#firstWords() : this.#later();
   }
 
+  /** After `--`, a word means its own text, so a key has no other form there. */
+  async #afterDashes(): Promise<readonly Candidate[]> {
+    const found = await (this.#command === undefined ? this.#later() : this.#ofCommand(this.#command));
+    return found.filter(({ word, isStart }) => isStart !== true && !/^(text:|hex:|--)/.test(word));
+  }
+
   #flags(): readonly Flag[] {
     const command = this.#command;
     const own = command === undefined ? LINE_FLAGS : [...lineFlagsOf(command), ...(command.flags ?? [])];
@@ -109,7 +115,7 @@ class Completion {
   async #ofCommand(command: Command): Promise<readonly Candidate[]> {
     if (this.#typed.last.startsWith("-")) return this.#flagCandidates();
     const positionals = command.positionals ?? [];
-    const given = this.#words.length - command.path.length;
+    const given = this.#words.length - command.path.length + (this.#literal?.length ?? 0);
     const next = positionals[given] ?? positionals.find((positional) => positional.rest === true);
     if (next?.rest === true && given > 0 && command.group !== "cluster") {
       // The command takes a method and its arguments.
@@ -143,10 +149,10 @@ class Completion {
       }));
       return [...own, ...others, ...this.#flagCandidates()];
     }
-    const { typed, next } = placeOf(method, given);
+    const { typed, next } = placeOf(method, given, this.#literal);
     const valuesOf = (field: FieldInfo | undefined, start: string): Promise<readonly Candidate[]> =>
       this.#knownValues(field && valuesOptionOf(field), start, typed);
-    const named = assignedField(method, last);
+    const named = this.#literal === undefined ? assignedField(method, last, next) : undefined;
     if (named !== undefined) {
       const at = last.indexOf("=") + 1;
       const found = await valuesOf(named, last.slice(at));
@@ -154,11 +160,17 @@ class Completion {
     }
     const pairs = pairsFieldOf(method.request);
     if (pairs !== undefined && (next ?? pairs) === pairs)
-      return (await valuesOf(pairs, last)).map(({ word, help }) => ({ word: `${word}=`, help }));
+      return (await valuesOf(pairs, last)).map(({ word, help }) => ({
+        word: `${word}=`,
+        help,
+        isStart: true,
+      }));
     const names = fields
       .filter((field) => !isBool(field) && last !== "" && pairs === undefined)
-      .map((field) => ({ word: `${kebabCase(field.name)}=`, help: helpOf(field) }));
-    return [...(await valuesOf(next, last)), ...names];
+      .filter((field) => assignedField(method, `${field.name}=`, next) !== undefined)
+      .map((field) => ({ word: `${kebabCase(field.name)}=`, help: helpOf(field), isStart: true }));
+    const values = await valuesOf(next, last);
+    return [...values.filter(({ word }) => isPositional(method, word, next)), ...names];
   }
 
   async #knownValues(
@@ -166,7 +178,8 @@ class Completion {
     typed: string,
     given?: ReadonlyMap<string, string>,
   ): Promise<readonly Candidate[]> {
-    if (option === undefined) return [];
+    // A word with "@" names a file, which Tab must not read.
+    if (option === undefined || typed.startsWith("@")) return [];
     const store = await this.#currentStore();
     return store === undefined ? [] : knownValues(this.#session, { store, option, typed, given });
   }
@@ -219,8 +232,9 @@ class Completion {
   async #children(): Promise<readonly Candidate[]> {
     const store = await this.#currentStore();
     const reply = store && (await (await this.#client()).store.syncChildren({ store: storeKey(store) }));
-    const names = reply?.children.map(({ name }) => escapeText(name)) ?? [];
-    return plain(["all", "none", ...names.filter((name) => name !== "")]);
+    const names = reply?.children.map(({ name }) => name) ?? [];
+    // A pattern has no way to escape its commas and stars.
+    return plain(["all", "none", ...names.filter((name) => isTypable(name) && !/[,*]/.test(name))]);
   }
 
   /** Uses the first field of any method that describes where its values are found. */
@@ -266,25 +280,42 @@ class Completion {
 function placeOf(
   method: StoreMethod,
   words: readonly string[],
+  literal: readonly string[] = [],
 ): { typed: ReadonlyMap<string, string>; next: FieldInfo | undefined } {
   const typed = new Map<string, string>();
   const bare: string[] = [];
+  const free = (): FieldInfo[] => positionalFields(method.request).filter(({ name }) => !typed.has(name));
   let awaited: FieldInfo | undefined;
   for (const word of words) {
-    const field = awaited ?? assignedField(method, word.replace(/^--/, ""));
-    const isPair = word.includes("=") && pairsFieldOf(method.request) !== undefined;
+    const due = word.startsWith("--") ? undefined : free()[bare.length];
+    const field = awaited ?? assignedField(method, word.replace(/^--/, ""), due);
     if (field !== undefined) typed.set(field.name, word.slice(awaited ? 0 : word.indexOf("=") + 1));
-    else if (!word.startsWith("--") && !isPair) bare.push(word);
+    else if (isPositional(method, word, due)) bare.push(word);
     const flag = word.startsWith("--") ? fieldNamed(method, word.slice(2)) : undefined;
     awaited = flag && !isBool(flag) ? flag : undefined;
   }
-  const free = positionalFields(method.request).filter(({ name }) => !typed.has(name));
-  for (const [at, { name }] of free.slice(0, bare.length).entries()) typed.set(name, bare[at]!);
-  return { typed, next: awaited ?? free[bare.length] };
+  bare.push(...literal);
+  const fields = free();
+  for (const [at, { name }] of fields.slice(0, bare.length).entries()) typed.set(name, bare[at]!);
+  return { typed, next: awaited ?? fields[bare.length] };
 }
 
-function assignedField(method: StoreMethod, word: string): FieldInfo | undefined {
-  return fieldNamed(method, word.slice(0, Math.max(0, word.indexOf("="))));
+/** Returns the field that a word `name=…` names, if `due` is the next position. `fields/arguments.ts` has the rule. */
+function assignedField(method: StoreMethod, word: string, due: FieldInfo | undefined): FieldInfo | undefined {
+  const field = fieldNamed(method, word.slice(0, Math.max(0, word.indexOf("="))));
+  if (field === undefined || !isText(due)) return field;
+  return method.kind === "command" || positionalFields(method.request).includes(field) ? undefined : field;
+}
+
+/** Whether the word fills the position, instead of being read as a flag, a field or a condition. */
+function isPositional(method: StoreMethod, word: string, due: FieldInfo | undefined): boolean {
+  if (word.startsWith("--") || assignedField(method, word, due) !== undefined) return false;
+  const isPair = word.includes("=") && pairsFieldOf(method.request) !== undefined;
+  return !isPair || (method.kind === "command" && isText(due));
+}
+
+function isText(field: FieldInfo | undefined): boolean {
+  return field !== undefined && takesText(field);
 }
 
 /** Returns the words that can follow in the name of a command. */
@@ -312,10 +343,12 @@ function takeKnown(before: readonly string[], flags: readonly Flag[]) {
 /** Offers the path instead of a name that several stores have. */
 function storeCandidates(store: daemon.Store, all: readonly daemon.Store[]): readonly Candidate[] {
   const id = { word: shortHex(store.id), help: store.type };
-  if (store.name === "") return [id];
+  if (!isTypable(store.name)) return [id];
   const isShared = all.some((other) => other !== store && other.name === store.name);
-  const parts = (isShared ? ancestry(store, all) : [store]).map((each) => each.name || shortHex(each.id));
-  return [{ word: escapeText(parts.toReversed().join("/")), help: store.type }, id];
+  const parts = (isShared ? ancestry(store, all) : [store]).map(({ name, id }) =>
+    isTypable(name) ? name : shortHex(id),
+  );
+  return [{ word: parts.toReversed().join("/"), help: store.type }, id];
 }
 
 function plain(words: readonly string[]): readonly Candidate[] {

@@ -2,7 +2,8 @@
 import { isRepeated, valueOf } from "@lattice/rpc/reflecting";
 import type { daemon } from "@lattice/proto";
 import type { Candidate } from "./candidate.ts";
-import { bytesOfWord, parseValue } from "../fields/value.ts";
+import { bytesOfWord } from "../fields/bytes.ts";
+import { parseValue } from "../fields/value.ts";
 import { type MessageType } from "../fields/message.ts";
 import { wordOfBytes } from "../fields/words.ts";
 import { escapeText } from "../print/text.ts";

@@ -18,7 +18,7 @@ _lattice() {
   COMPREPLY=()
   while IFS= read -r line; do
     COMPREPLY+=("$line")
-  done < <("\${COMP_WORDS[0]}" ${COMPLETE_WORD} bash "\${COMP_LINE:0:COMP_POINT}" 2>/dev/null)
+  done < <("\${COMP_WORDS[0]}" ${COMPLETE_WORD} bash "\${COMP_LINE:0:COMP_POINT}" \${2+"$2"} 2>/dev/null)
   if [[ \${#COMPREPLY[@]} -eq 1 && \${COMPREPLY[0]} == *= ]]; then
     compopt -o nospace 2>/dev/null
   fi
@@ -30,13 +30,15 @@ complete -o default -F _lattice lattice`,
 _lattice() {
   local -a ready readyhelp open
   local line
+  # zsh does not quote enough for the inside of backticks.
+  [[ \${\${:-$PREBUFFER$LBUFFER}//\\\\?} == *\\\`* ]] && return 0
   for line in "\${(@f)$("\${(Q)words[1]}" ${COMPLETE_WORD} zsh "\${(@)words[2,CURRENT]}" 2>/dev/null)}"; do
     [[ -z $line ]] && continue
-    if [[ \${line%%$'\\t'*} == *= ]]; then
+    if [[ \${line%%$'\\t'*} == *= && $line != *$'\\t' ]]; then
       open+=("\${line%%$'\\t'*}")
     else
       ready+=("\${line%%$'\\t'*}")
-      readyhelp+=("\${line//$'\\t'/  -- }")
+      readyhelp+=("\${\${line%$'\\t'}//$'\\t'/  -- }")
     fi
   done
   if (( \${#ready} + \${#open} == 0 )); then

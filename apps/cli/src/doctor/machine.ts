@@ -3,7 +3,6 @@ import { statfsSync, statSync, type Stats } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { counted } from "@lattice/model";
-import { socketPath } from "../data-directory.ts";
 import { ok, problem, warning, type Finding } from "@lattice/model/internal/finding";
 import { system } from "@lattice/system";
 
@@ -25,10 +24,7 @@ export function examineMachine(directory: string): Finding<string>[] {
 
 function examine(directory: string): Finding<string>[] {
   const stats = statOf(directory);
-  const findings = [
-    ok("Node", `${process.version} on ${process.platform}-${process.arch}`),
-    examineSocketPath(directory),
-  ];
+  const findings = [ok("Node", `${process.version} on ${process.platform}-${process.arch}`)];
   if (stats === undefined) {
     const text = `${directory} does not exist yet`;
     return [
@@ -46,18 +42,6 @@ function examine(directory: string): Finding<string>[] {
     ...examineIdentity(directory),
     examineRoom(directory),
   ];
-}
-
-function examineSocketPath(directory: string): Finding<string> {
-  const path = socketPath(directory);
-  const size = Buffer.byteLength(path);
-  const max = system.socketPathBytesMax;
-  if (size <= max) return ok("socket path", max === Infinity ? path : `${size} of at most ${max} bytes`);
-  return problem(
-    "socket path",
-    `${path} is too long for a socket`,
-    "choose a data directory with a shorter path",
-  );
 }
 
 function examineDirectory(directory: string, stats: Stats): Finding<string> {

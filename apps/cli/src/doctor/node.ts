@@ -3,13 +3,10 @@ import type { LatticeClient } from "@lattice/rpc";
 import { counted, LatticeError, toHex } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { reachableAddresses } from "@lattice/rpc/checks";
-import { concernsOfOldNode } from "../compat/old-attention.ts";
-import { lacksMethod } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { errorText } from "../errors.ts";
 import { oneLine } from "../print/text.ts";
 import { storeKey } from "../session/store-key.ts";
-import { packageVersion } from "../version.ts";
 import { ok, problem, warning, type Finding } from "@lattice/model/internal/finding";
 import { shortForm, shortHex } from "@lattice/model/internal/short-form";
 import { system } from "@lattice/system";
@@ -44,16 +41,16 @@ export async function examineNode(context: Context): Promise<Finding<string>[]> 
   const { signal } = context;
   const status = await client.node.getStatus({}, { signal });
   const { stores } = await client.store.list({}, { signal });
-  const concerns = await client.node.attention({}, { signal }).then(
-    (reply) => reply.concerns,
-    (error: unknown) =>
-      lacksMethod(error) ? concernsOfOldNode(client, { status, stores, signal }) : Promise.reject(error),
-  );
+  const { concerns } = await client.node.attention({}, { signal });
   const byStore = Map.groupBy(concerns.filter(isShown), ({ storeId }) => toHex(storeId));
   const findings = [
     ...examineStatus(status),
     ...(byStore.get("") ?? []).map((each) => findingOf(each.kind, each)),
   ];
+  // The stores of an account are not listed, but it may have concerns.
+  const listed = new Set(["", ...stores.map(({ id }) => toHex(id))]);
+  for (const [id, own] of byStore)
+    if (!listed.has(id)) findings.push(...own.map((each) => findingOf(each.kind, each)));
   for (const store of stores) {
     context.progress(`reading the files of ${oneLine(store.name) || shortHex(store.id)}`);
     const faults = [
@@ -74,16 +71,13 @@ function findingOf(check: string, concern: daemon.Concern): Finding<string> {
   return toFinding({ ...concern, check, verdict: concern.verdict === "problem" ? "problem" : "warning" });
 }
 
-/** The faults of the node are among its concerns. Only the command can compare the versions. */
+/** The faults of the node are among its concerns. */
 function examineStatus(status: daemon.NodeStatus): Finding<string>[] {
   const key = shortForm(status.publicKey);
-  const own = packageVersion();
   const reachable = reachableAddresses(status.addresses);
   return [
     ok("node", `${key}, process ${status.pid}, ${counted(status.storeCount, "store")}`),
-    status.version === own
-      ? ok("version", own)
-      : warning("version", `the node is ${status.version}, this command ${own}`, "restart the node"),
+    ok("version", status.version),
     ...(reachable.length > 0 ? [ok("addresses", reachable.join(" "))] : []),
     ...status.network.filter(({ verdict }) => verdict === "ok").map(toFinding),
   ];
@@ -130,16 +124,11 @@ async function examineFiles(
 ): Promise<Finding<string>[]> {
   if (store.problem !== "" || store.status === "destroyed") return [];
   const name = nameOf(store);
-  try {
-    const { problems, warnings } = await client.store.checkFiles({ store: storeKey(store) }, { signal });
-    return [
-      ...problems.map((text) => problem(name, oneLine(text), "")),
-      ...warnings.map((text) => warning(name, oneLine(text), "")),
-    ];
-  } catch (error) {
-    if (!lacksMethod(error)) throw error;
-    return [warning(name, "the running node is too old to check files", "restart it with this version")];
-  }
+  const { problems, warnings } = await client.store.checkFiles({ store: storeKey(store) }, { signal });
+  return [
+    ...problems.map((text) => problem(name, oneLine(text), "")),
+    ...warnings.map((text) => warning(name, oneLine(text), "")),
+  ];
 }
 
 function nameOf(store: daemon.Store): string {

@@ -8,10 +8,9 @@ import {
   jsonFormOf,
   timeFormOf,
 } from "@lattice/rpc/reflecting";
-import { readFileSync } from "node:fs";
 import { ScalarType, type FieldInfo } from "@protobuf-ts/runtime";
-import { fromHex } from "@lattice/model";
 import { UsageError } from "../errors.ts";
+import { bytesOfWord, hasForm, parseHex, type ByteSources } from "./bytes.ts";
 import { jsonOfWord, valueOfWord } from "./json-words.ts";
 import { fromJson, isObject, type Json } from "./json.ts";
 import { longValue, type MessageType } from "./message.ts";
@@ -19,7 +18,7 @@ import { enumNames, kebabCase } from "./names.ts";
 import { parseFloating, parseInteger } from "./numbers.ts";
 
 /** Returns the value, or one element of a repeated field. */
-export function parseValue(field: FieldInfo, word: string, input?: Uint8Array): unknown {
+export function parseValue(field: FieldInfo, word: string, sources: ByteSources = {}): unknown {
   const element = elementOf(field);
   switch (element.kind) {
     case "message":
@@ -27,15 +26,15 @@ export function parseValue(field: FieldInfo, word: string, input?: Uint8Array): 
     case "enum":
       return parseEnum(element, word, field.name);
     case "scalar":
-      return parseScalar(element, word, { field, input });
+      return parseScalar(element, word, { field, sources });
   }
 }
 
 /** Accepts several messages as a JSON array. */
-export function parseElements(field: FieldInfo, word: string, input?: Uint8Array): readonly unknown[] {
+export function parseElements(field: FieldInfo, word: string, sources: ByteSources = {}): readonly unknown[] {
   const element = elementOf(field);
   if (element.kind !== "message" || !word.trimStart().startsWith("["))
-    return [parseValue(field, word, input)];
+    return [parseValue(field, word, sources)];
   const json = parseJson(word, field.name);
   return (json as readonly Json[]).map((item) => fromJson(element.T(), item, field.name));
 }
@@ -44,11 +43,11 @@ export function parseElements(field: FieldInfo, word: string, input?: Uint8Array
 export function parseEntry(
   field: FieldInfo & { kind: "map" },
   word: string,
-  input?: Uint8Array,
+  sources: ByteSources = {},
 ): readonly [string, unknown] {
   const at = word.indexOf("=");
   if (at < 0) throw new UsageError(`${field.name}: "${word}" is not of the form KEY=VALUE`);
-  return [parseKey(field, word.slice(0, at)), parseValue(field, word.slice(at + 1), input)];
+  return [parseKey(field, word.slice(0, at)), parseValue(field, word.slice(at + 1), sources)];
 }
 
 function parseKey(field: FieldInfo & { kind: "map" }, word: string): string {
@@ -57,7 +56,7 @@ function parseKey(field: FieldInfo & { kind: "map" }, word: string): string {
   return parseInteger(word, { type: field.K, name: field.name }).toString();
 }
 
-export function parseBool(word: string, name: string): boolean {
+function parseBool(word: string, name: string): boolean {
   if (["true", "1", "yes"].includes(word)) return true;
   if (["false", "0", "no"].includes(word)) return false;
   throw new UsageError(`${name}: "${word}" is not true or false`);
@@ -66,7 +65,7 @@ export function parseBool(word: string, name: string): boolean {
 function parseScalar(
   element: ElementInfo & { kind: "scalar" },
   word: string,
-  { field, input }: { field: FieldInfo; input: Uint8Array | undefined },
+  { field, sources }: { field: FieldInfo; sources: ByteSources },
 ): unknown {
   const { T: type, L: form } = element;
   const { name } = field;
@@ -74,7 +73,7 @@ function parseScalar(
     case ScalarType.STRING:
       return parseString(field, word);
     case ScalarType.BYTES:
-      return parseBytes(word, { field, input });
+      return parseBytes(word, { field, sources });
     case ScalarType.BOOL:
       return parseBool(word, name);
     case ScalarType.DOUBLE:
@@ -106,62 +105,11 @@ function parseTime(field: FieldInfo, word: string): bigint | undefined {
 
 function parseBytes(
   word: string,
-  { field, input }: { field: FieldInfo; input: Uint8Array | undefined },
+  { field, sources }: { field: FieldInfo; sources: ByteSources },
 ): Uint8Array {
-  const isPlain = !/^(text:|hex:|base64:|@|-$)/.test(word);
-  return isPlain && isIdField(field) ? parseHex(word, field.name) : bytesOfWord(word, field.name, input);
-}
-
-/** Parses text, `hex:00ff`, `base64:AP8=`, `@file`, `-` for `input`, or `text:@not-a-file`. */
-export function bytesOfWord(word: string, name: string, input?: Uint8Array): Uint8Array {
-  if (word === "-") {
-    if (input !== undefined) return input;
-    throw new UsageError(
-      `${name}: "-" reads standard input, which works only for a single command; write @FILE, or text:- for a dash`,
-    );
-  }
-  if (word.startsWith("text:")) return bytesOfText(word.slice(5), name);
-  if (word.startsWith("hex:")) return parseHex(word.slice(4), name);
-  if (word.startsWith("base64:")) return parseBase64(word.slice(7), name);
-  if (word.startsWith("@")) return readBytes(word.slice(1), name);
-  return bytesOfText(word, name);
-}
-
-/**
- * Node replaces invalid UTF-8 in arguments by U+FFFD, which would make different keys equal. So this rejects
- * U+FFFD.
- */
-function bytesOfText(text: string, name: string): Uint8Array {
-  if (text.includes("\ufffd")) {
-    throw new UsageError(`${name}: this is not valid UTF-8; write bytes as hex:…, and U+FFFD as hex:efbfbd`);
-  }
-  return new TextEncoder().encode(text);
-}
-
-function parseHex(text: string, name: string): Uint8Array {
-  const bytes = fromHex(text);
-  if (bytes === undefined) throw new UsageError(`${name}: "${text}" is not an even number of hex digits`);
-  return bytes;
-}
-
-function parseBase64(text: string, name: string): Uint8Array {
-  if (!/^[A-Za-z0-9+/_-]*={0,2}$/.test(text)) throw new UsageError(`${name}: "${text}" is not base64`);
-  return new Uint8Array(Buffer.from(text, "base64"));
-}
-
-function readBytes(path: string, name: string): Uint8Array {
-  try {
-    return new Uint8Array(readFileSync(path));
-  } catch (error) {
-    throw unreadableFile(path, { name, error });
-  }
-}
-
-export function unreadableFile(path: string, { name, error }: { name: string; error: unknown }): UsageError {
-  const reason = (error as NodeJS.ErrnoException).code === "ENOENT" ? "does not exist" : "cannot be read";
-  return new UsageError(
-    `${name}: the file "${path}" ${reason}; write text:@… for a value that starts with @`,
-  );
+  return isIdField(field) && !hasForm(word)
+    ? parseHex(word, field.name)
+    : bytesOfWord(word, field.name, sources);
 }
 
 function parseEnum(element: ElementInfo & { kind: "enum" }, word: string, name: string): number {

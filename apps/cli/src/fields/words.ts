@@ -15,10 +15,14 @@ export function wordsOf(type: MessageType, message: object): string[] {
   const positional = positionalFields(type);
   const gap = positional.findIndex((field) => isRepeated(field) || !isPopulated(message, field));
   const bare = new Set(gap < 0 ? positional : positional.slice(0, gap));
+  // While a position is open, `name=WORD` could fill it.
+  const isShort = gap < 0 && pairsFieldOf(type) === undefined;
   for (const field of [...bare, ...type.fields.filter((each) => !bare.has(each))]) {
     if (!isPopulated(message, field)) continue;
     for (const word of wordsOfField(field, valueOf(message, field))) {
-      words.push(bare.has(field) && isSafe(word, type) ? word : named(field, word, type));
+      words.push(
+        bare.has(field) && isSafe(word, type) ? word : named(field, word, isShort && !bare.has(field)),
+      );
     }
   }
   return words;
@@ -54,8 +58,8 @@ function isSafe(word: string, type: MessageType): boolean {
   return !word.startsWith("--") && !type.fields.some((field) => fieldSpellings(field).includes(name));
 }
 
-function named(field: FieldInfo, word: string, type: MessageType): string {
+function named(field: FieldInfo, word: string, isShort: boolean): string {
   const name = kebabCase(field.name);
   if (isBool(field) && !isRepeated(field)) return word === "true" ? `--${name}` : `--no-${name}`;
-  return `${pairsFieldOf(type) === undefined ? "" : "--"}${name}=${word}`;
+  return `${isShort ? "" : "--"}${name}=${word}`;
 }

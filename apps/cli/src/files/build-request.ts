@@ -1,11 +1,13 @@
 /** Builds the request of a method. If it can carry a file, `@FILE` and `-` for its value are streamed. */
 import type { FileRef } from "@lattice/model";
-import type { FieldInfo } from "@protobuf-ts/runtime";
+import { elementOf, isBytes } from "@lattice/rpc/reflecting";
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
-import type { ArgumentWords } from "../fields/arguments.ts";
+import { matchWords, messageOf, type ArgumentWords, type FieldWord } from "../fields/arguments.ts";
 import { fileFieldsOf, fileOf, soleFileFieldOf } from "../fields/file-field.ts";
-import { parseRequest, type StoreMethod } from "../session/store-methods.ts";
+import { jsonFieldsOf, needsJsonFields } from "../session/json-fields.ts";
+import type { StoreMethod } from "../session/store-methods.ts";
+import { readInput } from "./read-input.ts";
 
 export interface BuiltRequest {
   readonly message: Uint8Array;
@@ -18,65 +20,54 @@ export async function buildRequest(
   method: StoreMethod,
   given: ArgumentWords,
 ): Promise<BuiltRequest> {
-  const sole = method.kind === "command" ? soleFileFieldOf(method.request) : undefined;
-  if (sole !== undefined) return await buildWithFile(context, { method, given, field: sole });
-  const fields = method.kind === "command" ? fileFieldsOf(method.request) : undefined;
-  const words = [...given.words, ...(given.literal ?? [])];
-  let deferred: string | undefined;
-  const defers = (field: FieldInfo, word: string): boolean => {
-    if (field !== fields?.value || (word !== "-" && !word.startsWith("@"))) return false;
-    deferred = word;
-    return true;
-  };
-  // Standard input can be read only once, so it is streamed only if no other field needs it.
-  const streamsInput = fields !== undefined && isOnlyFor(fields.value, { method, given });
-  const input = streamsInput ? undefined : await context.input(words);
-  const request = parseRequest(method, given, {
-    input,
-    defers: (field, word) => (word !== "-" || streamsInput) && defers(field, word),
-  });
-  if (deferred !== undefined) {
-    const { readContent } = await import("./read-content.ts");
-    const content = await readContent(context, deferred).catch((error: unknown) => {
-      throw error instanceof UsageError ? new UsageError(error.message, method.usage) : error;
-    });
-    Object.assign(request, content);
+  const { request: type, kind } = method;
+  const words = await fieldWords(context, method, given);
+  const sole = kind === "command" ? soleFileFieldOf(type) : undefined;
+  const streamed = streamedWord(method, words);
+  const others = words.filter((each) => each !== streamed);
+  const mayBeEmpty = kind !== "command";
+  const input = others.some(readsInput) ? await readInput(context) : undefined;
+  const request: { file?: FileRef } = withUsage(method, () => messageOf(type, others, { input, mayBeEmpty }));
+  if (streamed !== undefined) {
+    const { readContent, readFile } = await import("./read-content.ts");
+    if (sole?.kind === "message") request.file = sole.T().create(await readFile(context, streamed.word));
+    else Object.assign(request, await readContent(context, streamed.word));
   }
-  const file = fileOf(method.request, request);
-  return { message: method.request.toBinary(request), files: file === undefined ? [] : [file] };
-}
-
-async function buildWithFile(
-  context: Context,
-  { method, given, field }: { method: StoreMethod; given: ArgumentWords; field: FieldInfo },
-): Promise<BuiltRequest> {
-  let source: string | undefined;
-  const request = parseRequest(method, given, {
-    defers: (each, word) => each === field && /^(@|-$)/.test(word) && Boolean((source = word)),
-  });
-  if (source !== undefined) {
-    const { readFile } = await import("./read-content.ts");
-    Object.assign(request["file"] as object, await readFile(context, source));
-  }
-  const file = request["file"] as FileRef | undefined;
+  const file = sole === undefined ? fileOf(type, request) : request.file;
   const files = file === undefined ? [] : [{ size: BigInt(file.size), hash: file.hash }];
-  return { message: method.request.toBinary(request), files };
+  return { message: type.toBinary(request), files };
 }
 
-/** Whether `-` is the word of this field and of no other. It reads no file. */
-function isOnlyFor(
-  value: FieldInfo,
-  { method, given }: { method: StoreMethod; given: ArgumentWords },
-): boolean {
-  const dashCount = [...given.words, ...(given.literal ?? [])].filter((word) =>
-    /^(.*=)?-$/s.test(word),
-  ).length;
-  if (dashCount !== 1) return false;
-  let isDash = false;
-  const defers = (field: FieldInfo, word: string): boolean => {
-    isDash ||= field === value && word === "-";
-    return true;
-  };
-  parseRequest(method, given, { input: new Uint8Array(), defers });
-  return isDash;
+async function fieldWords(
+  context: Context,
+  method: StoreMethod,
+  given: ArgumentWords,
+): Promise<readonly FieldWord[]> {
+  const isComplete = method.kind === "command";
+  const words = withUsage(method, () => matchWords(method.request, given, { isComplete }));
+  if (!needsJsonFields(method, given)) return words;
+  const jsonFields = await jsonFieldsOf(context, words);
+  return withUsage(method, () => matchWords(method.request, given, { isComplete, jsonFields }));
+}
+
+/** Standard input can be read only once, so it is streamed only if no other field needs it. */
+function streamedWord({ kind, request }: StoreMethod, words: readonly FieldWord[]): FieldWord | undefined {
+  const content = kind === "command" ? (soleFileFieldOf(request) ?? fileFieldsOf(request)?.value) : undefined;
+  const isInputFree = !words.some((each) => each.field !== content && readsInput(each));
+  return words.find(
+    ({ field, word }) => field === content && (word === "-" ? isInputFree : word.startsWith("@")),
+  );
+}
+
+function readsInput({ field, word }: FieldWord): boolean {
+  const value = field.kind === "map" ? word.slice(word.indexOf("=") + 1) : word;
+  return value === "-" && isBytes(elementOf(field));
+}
+
+function withUsage<T>({ usage }: StoreMethod, parse: () => T): T {
+  try {
+    return parse();
+  } catch (error) {
+    throw error instanceof UsageError ? new UsageError(error.message, usage) : error;
+  }
 }

@@ -1,4 +1,5 @@
 /** Reads `@FILE` or standard input for a write: small content becomes the value, and large content is uploaded. */
+import { fstatSync } from "node:fs";
 import { open, type FileHandle } from "node:fs/promises";
 import { basename, extname } from "node:path";
 import { fileTooLarge, smallOrStream, uploadFile, type UploadOptions } from "@lattice/rpc/files";
@@ -13,8 +14,9 @@ import {
 } from "@lattice/model";
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
-import { bytesOfWord, unreadableFile } from "../fields/value.ts";
+import { bytesOfWord, emptyInput, rejectEmptyPipe, unreadableFile } from "../fields/bytes.ts";
 import { storeKey } from "../session/store-key.ts";
+import type { World } from "../world.ts";
 
 /** The types that pages commonly show. A browser also leaves the type empty if it does not know the extension. */
 const MEDIA_TYPES: ReadonlyMap<string, string> = new Map([
@@ -35,17 +37,15 @@ export async function readFile(
   context: Context,
   word: string,
 ): Promise<FileRef & { name: string; type: string }> {
-  const content = await readContent(context, word);
+  const content = await readContent(context, word, "file");
   const file = "file" in content ? content.file : await upload(context, [content.value]);
   const name = word === "-" ? "" : basename(word.slice(1));
   return { ...file, name, type: MEDIA_TYPES.get(extname(name).toLowerCase()) ?? "" };
 }
 
 /** `word` is `@FILE` or `-`. */
-export async function readContent(context: Context, word: string): Promise<Content> {
-  const { streams } = context.session.options;
-  if (word === "-")
-    return streams === undefined ? { value: bytesOfWord(word, "value") } : await take(context, streams.input);
+export async function readContent(context: Context, word: string, name = "value"): Promise<Content> {
+  if (word === "-") return await takeInput(context, name);
   const path = word.slice(1);
   await using handle = await open(path).catch((error: unknown) => {
     throw unreadableFile(path, { name: "value", error });
@@ -53,8 +53,8 @@ export async function readContent(context: Context, word: string): Promise<Conte
   const before = await handle.stat({ bigint: true });
   if (before.isDirectory())
     throw new UsageError(`value: "${path}" is a directory; name a file, for example an archive of it`);
-  if (before.size > FILE_BYTES_MAX) throw fileTooLarge();
   const content = await take(context, partsOf(handle, path), before.isFile() ? before.size : undefined);
+  if (isEmpty(content)) rejectEmptyPipe(path, name);
   const after = await handle.stat({ bigint: true });
   if (!before.isFile() || (after.size === before.size && after.mtimeNs === before.mtimeNs)) return content;
   throw new LatticeError(
@@ -63,7 +63,28 @@ export async function readContent(context: Context, word: string): Promise<Conte
   );
 }
 
+async function takeInput(context: Context, name: string): Promise<Content> {
+  const { streams } = context.session.options;
+  const content =
+    streams === undefined
+      ? { value: bytesOfWord("-", name) }
+      : await take(context, streams.input, sizeOf(streams.input));
+  if (isEmpty(content)) throw emptyInput("standard input", name);
+  return content;
+}
+
+/** Undefined unless the input is a regular file. */
+function sizeOf({ fd }: World["input"]): bigint | undefined {
+  const stats = fd === undefined ? undefined : fstatSync(fd, { bigint: true });
+  return stats?.isFile() === true ? stats.size : undefined;
+}
+
+function isEmpty(content: Content): boolean {
+  return "value" in content && content.value.length === 0;
+}
+
 async function take(context: Context, parts: AsyncIterable<unknown>, size?: bigint): Promise<Content> {
+  if (size !== undefined && size > FILE_BYTES_MAX) throw fileTooLarge();
   const content = await smallOrStream(parts as AsyncIterable<Uint8Array>, INLINE_BYTES_MAX);
   return content instanceof Uint8Array ? { value: content } : { file: await upload(context, content, size) };
 }

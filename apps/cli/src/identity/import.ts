@@ -3,6 +3,8 @@ import { LatticeError, toHex } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
+import { SECRET_BYTES_MAX } from "../files/read-bounded.ts";
+import { readInput } from "../files/read-input.ts";
 import { writeError } from "../written-files.ts";
 import { askPassphrase, givenPassphrase } from "./passphrase.ts";
 import { readSmallFile } from "./small-file.ts";
@@ -12,7 +14,7 @@ export async function importIdentity(context: Context, args: CommandArguments): 
   const { dataDirectory } = session.options;
   const path = args.text("file");
   const { decodeIdentity, putIdentity, unsealSeed } = await import("@lattice/runtime/identity");
-  const input = path === "-" ? await context.input([path]) : undefined;
+  const input = path === "-" ? await readInput(context, SECRET_BYTES_MAX) : undefined;
   const bytes = input ?? (await readSmallFile(path));
   const identity = about(path, () => decodeIdentity(bytes));
   let seed: Uint8Array;
@@ -35,7 +37,7 @@ export async function importIdentity(context: Context, args: CommandArguments): 
   if (output.json) output.document({ public_key: key, data: dataDirectory });
   else output.line(key);
   output.note("never start the old node again: two nodes with the same identity damage each other's log");
-  output.note('to get a store back, ask any member to run "peer link", then run "join LINK" here');
+  output.note('to get a store back, ask any member to run "peer link", then run "team join LINK" here');
 }
 
 /** Adds the file's name to errors. */

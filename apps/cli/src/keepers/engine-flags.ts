@@ -1,9 +1,10 @@
 /** Parses the flags that name a keeper's database and bucket. Keys come only from the variables or the file that the operator gives. */
-import { readFileSync, statSync } from "node:fs";
-import { decodeText, systemErrorName } from "@lattice/model";
+import { statSync } from "node:fs";
+import { decodeText, LatticeError, systemErrorName } from "@lattice/model";
 import type { KeeperEngines } from "@lattice/runtime/keeper";
 import type { CommandArguments } from "../commands/command.ts";
 import { UsageError } from "../errors.ts";
+import { readBoundedFile } from "../files/read-bounded.ts";
 import type { Context } from "../line/context.ts";
 
 /** Undefined for a keeper with a directory. */
@@ -66,8 +67,9 @@ function readKeys(file: string): Record<string, string> {
 
 function readText(file: string): string {
   try {
-    return decodeText(readFileSync(file)) ?? "";
+    return decodeText(readBoundedFile(file)) ?? "";
   } catch (error) {
+    if (error instanceof LatticeError) throw error;
     throw new UsageError(
       `--bucket-keys: cannot read ${file} (${systemErrorName(error)}); check its path and its owner`,
     );

@@ -21,7 +21,6 @@ export function keeperLines(keepers: readonly daemon.Keeper[], options: RenderOp
   return alignRows([head.map((label) => paint("title", label)), ...rows]);
 }
 
-/** A node of release 0.3 sends only the counts. */
 function copyText({ lackedCount, lackedFileCount }: daemon.Keeper): string {
   const lacked = [
     ...(lackedCount > 0n ? [counted(lackedCount, "write")] : []),

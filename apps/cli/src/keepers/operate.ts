@@ -43,7 +43,7 @@ export async function deleteTeams(context: Context, args: CommandArguments): Pro
   const account = args.text("account");
   const team = args.value("team");
   if (!args.has("yes")) {
-    const what = team === undefined ? "all teams of the account" : "the team";
+    const what = team === undefined ? "all teams of the customer" : "the team";
     throw new LatticeError(
       "failed-precondition",
       `this deletes ${what}, also from the backup, and may be the only copy: --yes continues`,
@@ -64,8 +64,8 @@ export async function revoke(context: Context, args: CommandArguments): Promise<
   const { output } = context;
   const account = await keeper.revoke(given);
   await warnOfUnfinished(context, keeper.unfinished(account));
-  if (account === given && (await accountsNamed(keeper, account)).length === 0)
-    output.warn("no team belongs to that account: check its name");
+  if (account === given && (await keeper.accounts(account)).length === 0)
+    output.warn("no team belongs to that customer: check its name");
   if (output.json) return output.document({ account });
   output.line(
     `revoked ${account === given ? "all present tokens" : "a token"} of ${escapeText(account)}; its teams stay`,
@@ -118,27 +118,21 @@ async function change(
   const keeper = keeperOf(context, args);
   const name = args.text("account");
   await call(keeper, name);
-  printAccounts(context, await accountsNamed(keeper, name));
+  printAccounts(context, await keeper.accounts(name));
   await warnOfUnfinished(context, keeper.unfinished(name));
 }
 
-/** The change is in effect, so nothing here fails the command. A keeper of release 0.5 lacks this operation. */
+/** The change is in effect, so nothing here fails the command. */
 async function warnOfUnfinished({ output }: Context, unfinished: Promise<string[]>): Promise<void> {
-  const lines = await unfinished.catch((error: unknown) => {
-    const { code, message } = LatticeError.from(error);
-    return code === "unimplemented" ? [] : [`the change is in effect, but may not be complete: ${message}`];
-  });
+  const lines = await unfinished.catch((error: unknown) => [
+    `the change is in effect, but may not be complete: ${LatticeError.from(error).message}`,
+  ]);
   for (const line of lines) output.warn(line);
-}
-
-/** A keeper of release 0.5 ignores the name, and lists all accounts. */
-async function accountsNamed(keeper: KeeperOperations, name: string): Promise<AccountFigures[]> {
-  return (await keeper.accounts(name)).filter(({ account }) => account === name);
 }
 
 function printAccounts({ output }: Context, accounts: readonly AccountFigures[]): void {
   if (output.json) return output.document({ accounts: accounts.map(toJson) });
-  if (accounts.length === 0) return output.note("no account has a team");
+  if (accounts.length === 0) return output.note("no customer has a team");
   const head = ["ACCOUNT", "TEAMS", "SIZE", "STATE"].map((label) => output.paint("title", label));
   const rows = accounts.map(({ account, teamCount, teamCountMax, usedBytes, quotaBytes, isSuspended }) => [
     escapeText(account),

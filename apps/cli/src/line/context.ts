@@ -26,8 +26,6 @@ export interface Context {
   readonly isHidden: (method: string) => boolean;
   /** Prints the items of a stream until it ends. */
   readonly follow: (source: StreamSource) => Promise<void>;
-  /** Returns the whole standard input if one of the words is "-" and the input is available. */
-  readonly input: (words: readonly string[]) => Promise<Uint8Array | undefined>;
   /** Shows progress on a terminal. `undefined` removes the text. */
   readonly progress: (text: string | undefined) => void;
   /** Undefined without a terminal. */

@@ -66,6 +66,10 @@ const PLACEHOLDER = "\u0000";
 export function takeFlags(words: readonly string[], flags: readonly Flag[]): FlagValues {
   const end = words.indexOf("--");
   const before = end < 0 ? words : words.slice(0, end);
+  const literal = end < 0 ? undefined : words.slice(end + 1);
+  // The parser takes much memory for each word, and a line of a script can have millions.
+  if (!before.some((word) => word.startsWith("--")))
+    return { switches: new Set(), values: new Map(), words: before, literal };
   const kept: string[] = [];
   const shape = before.flatMap((word) => shapeOf(word, flags, kept));
   const { argv, error } = Parser.detailed(shape, {
@@ -79,7 +83,7 @@ export function takeFlags(words: readonly string[], flags: readonly Flag[]): Fla
     switches: new Set(flags.filter((flag) => argv[flag.name] === true).map((flag) => flag.name)),
     values: valuesOf(argv, flags, restore),
     words: (argv["_"] as string[]).map(restore),
-    literal: end < 0 ? undefined : words.slice(end + 1),
+    literal,
   };
 }
 

@@ -7,6 +7,7 @@ import { TEAM_FLAG } from "./team-flag.ts";
 import { plainPaint, type Paint } from "../print/paint.ts";
 import { alignRows } from "../print/table.ts";
 import { methodSummary, type MethodsByPermission, type StoreMethod } from "../session/store-methods.ts";
+import { positionalFields, takesText } from "../fields/arguments.ts";
 import { methodFlagsOf, variantFlagsOf } from "./method-flags.ts";
 
 export const GROUP_TITLES: Readonly<Record<Group, string>> = {
@@ -15,14 +16,19 @@ export const GROUP_TITLES: Readonly<Record<Group, string>> = {
   node: "The node",
   store: "Stores",
   peer: "Members of a store",
-  person: "You and your devices",
-  join: "Joining",
   keeper: "Keepers of an encrypted store",
   hosting: "Running a keeper",
-  cluster: "Clusters (see: lattice cluster --help)",
+  cluster: "Clusters",
   debug: "Debugging",
   shell: "Prompt and shell",
 };
+
+/** Most users need none of these groups, so `help --all` only names their pages. Each page is `help WORD`. */
+const OWN_PAGES: ReadonlyMap<Group, string> = new Map([
+  ["hosting", "keeper"],
+  ["cluster", "cluster"],
+  ["debug", "debug"],
+]);
 
 /** The ways to call `lattice`. */
 export const USAGE_ROWS: readonly (readonly [words: string, meaning: string])[] = [
@@ -76,23 +82,38 @@ Use the data, even offline. A team has keys, or tables if made with --type rows:
 
 Learn more:
   help cluster       List the commands for a cluster, which can replace etcd
+  help keeper        List those for running a keeper; "help debug" for debugging
   help COMMAND       Explain a command, such as "help put" or "help team"
-  help --all         List all commands and flags, and the methods of your store`;
+  help --all         List the other commands, flags, and your store's methods`;
 
 export function shortHelp(paint: Paint): string[] {
   return FIRST_STEPS.split("\n").map((line) => (line.endsWith(":") ? paint("title", line) : line));
 }
 
-/** Lists everything except the methods of a store. */
+/** Lists everything except the methods of a store, and the commands that have pages of their own. */
 export function fullHelp(paint: Paint = plainPaint): string[] {
-  const groups = Map.groupBy(COMMANDS, (command) => command.group);
-  const section = (title: string, lines: readonly string[]) => [paint("title", `${title}:`), ...lines, ""];
+  const commands = COMMANDS.filter(({ group }) => !OWN_PAGES.has(group));
+  const pages = [...OWN_PAGES].map(([group, word]) => [`  help ${word}`, GROUP_TITLES[group]]);
   return [
-    ...section("Usage", alignRows(USAGE_ROWS.map(([words, meaning]) => [`  ${words}`, meaning]))),
-    ...[...groups].flatMap(([group, commands]) => section(GROUP_TITLES[group], commandRows(commands))),
-    ...section("Flags", flagRows([...PROCESS_FLAGS, TEAM_FLAG, ...LINE_FLAGS])),
-    ...section("Environment", alignRows(ENVIRONMENT_ROWS.map(([name, meaning]) => [`  ${name}`, meaning]))),
+    ...section("Usage", alignRows(USAGE_ROWS.map(([words, meaning]) => [`  ${words}`, meaning])), paint),
+    ...groupSections(commands, paint),
+    ...section("More commands", alignRows(pages), paint),
+    ...section("Flags", flagRows([...PROCESS_FLAGS, TEAM_FLAG, ...LINE_FLAGS]), paint),
+    ...section(
+      "Environment",
+      alignRows(ENVIRONMENT_ROWS.map(([name, meaning]) => [`  ${name}`, meaning])),
+      paint,
+    ),
   ];
+}
+
+function groupSections(commands: readonly Command[], paint: Paint): string[] {
+  const groups = Map.groupBy(commands, ({ group }) => group);
+  return [...groups].flatMap(([group, members]) => section(GROUP_TITLES[group], commandRows(members), paint));
+}
+
+function section(title: string, lines: readonly string[], paint: Paint): string[] {
+  return [paint("title", `${title}:`), ...lines, ""];
 }
 
 function commandRows(commands: readonly Command[]): string[] {
@@ -111,7 +132,13 @@ export function commandHelp(command: Command): string[] {
 /** Returns the commands whose names start with these words; undefined if there are none. */
 export function prefixHelp(words: readonly string[]): string[] | undefined {
   const commands = commandsBelow(words);
-  return commands.length === 0 ? undefined : commandRows(commands);
+  if (commands.length === 0) return undefined;
+  const isPage = words.length === 1 && commands.some(({ group }) => OWN_PAGES.has(group));
+  if (!isPage) return commandRows(commands);
+  return [
+    ...groupSections(commands, plainPaint),
+    `"help ${words[0]!} COMMAND" explains a command and its flags.`,
+  ];
 }
 
 export function methodListHelp(
@@ -138,7 +165,15 @@ export function methodHelp(method: StoreMethod): string[] {
     `  ${method.usage}`,
     ...(rows.length === 0 ? [] : ["", "Arguments:", ...alignRows(rows)]),
     ...(flags.length === 0 ? [] : ["", "Flags:", ...flagRows(flags)]),
+    ...scriptHint(method),
   ];
+}
+
+function scriptHint({ name, request }: StoreMethod): string[] {
+  const fields = positionalFields(request);
+  if (fields.length === 0 || !fields.every(takesText)) return [];
+  const variables = fields.map((field) => `"$${field.name}"`).join(" ");
+  return ["", `In scripts, write ${name} -- ${variables}: after --, any text stays as it is.`];
 }
 
 function flagRows(flags: readonly Flag[]): string[] {

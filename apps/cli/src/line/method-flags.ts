@@ -1,6 +1,6 @@
 /**
  * The flags of a method that are not fields of its request. A flag can choose a variant: `find --old` calls
- * `find-old`. An older node refuses such a method, whereas it would ignore an unknown field.
+ * `find-old`.
  */
 import { isBool } from "../fields/message.ts";
 import { fieldSpellings } from "../fields/names.ts";

@@ -4,7 +4,7 @@ import { hideSecrets, UsageError } from "../errors.ts";
 
 const KINDS: Readonly<Record<TokenKind, readonly [what: string, command: string]>> = {
   invite: ["an invite", "team join"],
-  link: ["the link of a store", "join"],
+  link: ["the link of a team", "team join"],
   account: ["the link of an account", "account join"],
   keeper: ["a keeper's token", "keeper add"],
 };

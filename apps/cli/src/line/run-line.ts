@@ -13,8 +13,8 @@ import {
   rejectHalfCommand,
   suggestCommand,
 } from "../commands/registry.ts";
-import { isOfNode } from "../commands/command.ts";
-import { explainOldNode, nodeTooOld } from "../compat/old-node.ts";
+import { isOfNode, type Command } from "../commands/command.ts";
+import { rejectReplacedCommand } from "../commands/successors.ts";
 import { takeAt } from "../session/at-flag.ts";
 import { AuthorNames } from "../session/author-names.ts";
 import {
@@ -43,7 +43,6 @@ import { Progress } from "../terminal/progress.ts";
 import { markNotes, renderCommandReply, renderEvent, renderReply } from "../print/reply.ts";
 import { jsonText } from "../print/text.ts";
 import type { Session } from "../session/session.ts";
-import { dataStore } from "../session/data-store.ts";
 import { storeKey } from "../session/store-key.ts";
 import { defaultMethods, shippedMethod, type StoreMethod } from "../session/store-methods.ts";
 import { describeEnd, itemsUntilAborted, type StreamSource } from "../session/subscriptions.ts";
@@ -116,13 +115,8 @@ async function runAny(session: Session, words: readonly string[], running: Runni
     await runMethod(session, words, running);
     return;
   }
-  const passesWordsOn =
-    command.positionals?.some(({ rest, plain }) => rest === true && plain !== true) === true;
-  const { args, given } = parseCommand(
-    command,
-    isOfNode(command) && !passesWordsOn ? teamAsStore(words) : words,
-  );
-  const context = contextOf(session, given, { ...running, isAboutData: command.isAboutData === true });
+  const { args, given } = checkCommand(command, words);
+  const context = contextOf(session, given, running);
   if (given.switches.has("help")) return await context.help(command.path);
   // With `--json`, a program may need the output, even if the command has no other effect here.
   const isOfUse = context.output.json && command.json !== undefined;
@@ -131,6 +125,13 @@ async function runAny(session: Session, words: readonly string[], running: Runni
     throw new UsageError(`"${name}" works only at the prompt and in scripts; ${command.insteadInShell}`);
   }
   await command.run(context, args);
+}
+
+/** Returns the arguments of a command of the table, or throws a `UsageError`. It needs no node. */
+export function checkCommand(command: Command, words: readonly string[]): ReturnType<typeof parseCommand> {
+  const passesWordsOn =
+    command.positionals?.some(({ rest, plain }) => rest === true && plain !== true) === true;
+  return parseCommand(command, isOfNode(command) && !passesWordsOn ? teamAsStore(words) : words);
 }
 
 async function runMethod(session: Session, words: readonly string[], running: Running): Promise<void> {
@@ -144,9 +145,9 @@ async function runMethod(session: Session, words: readonly string[], running: Ru
   rejectSecretAsCommand(name);
   rejectJoinedWords(name);
   const given = takeFlags(await withTeamFlag(session, words, running.signal), LINE_FLAGS);
-  const context = contextOf(session, given, { ...running, isAboutData: true });
+  const context = contextOf(session, given, running);
   const isForHelp = given.switches.has("help");
-  const method = await findMethod(context, name, { isForHelp });
+  const method = await findMethod(context, [name, ...given.words], { isForHelp });
   if (isForHelp) {
     for (const line of methodHelp(chooseVariant(method, given.words).method)) context.output.line(line);
     return;
@@ -173,7 +174,7 @@ async function withTeamFlag(
 function contextOf(
   session: Session,
   given: FlagValues,
-  { signal, progress, allowWindingUp, isAboutData }: Running & { readonly isAboutData: boolean },
+  { signal, progress, allowWindingUp }: Running,
 ): Context {
   const { options } = session;
   const { ask } = options;
@@ -182,6 +183,7 @@ function contextOf(
     json: options.json || given.switches.has("json"),
     verbose: options.verbose || given.switches.has("verbose"),
     raw: options.raw || given.switches.has("raw"),
+    isPiped: options.mode === "one-shot" && !options.console.isTerminal,
     bytes: given.switches.has("hex") || given.switches.has("base64") ? bytesFormOf(given) : options.bytes,
   });
   if (output.isRaw && options.mode !== "one-shot")
@@ -192,14 +194,11 @@ function contextOf(
     signal,
     allowWindingUp,
     client: () => session.client(),
-    store: async () => {
-      const store = await (query === undefined
+    store: async () =>
+      await (query === undefined
         ? session.requireStore(signal)
-        : (await session.client()).store.resolve({ store: query }, { signal }));
-      return isAboutData ? await dataStore(context, store) : store;
-    },
+        : (await session.client()).store.resolve({ store: query }, { signal })),
     help: async (words, { wantsAll = false } = {}) => output.lines(await helpLines(context, words, wantsAll)),
-    input: (given) => readInput(session, given),
     follow: (source) => {
       progress.stop();
       return follow(context, source);
@@ -221,18 +220,16 @@ function contextOf(
   return context;
 }
 
-/** Reads the whole standard input if one of the words is "-". */
-async function readInput(session: Session, words: readonly string[]): Promise<Uint8Array | undefined> {
-  if (!words.some((word) => /^(.*=)?-$/s.test(word))) return undefined;
-  return session.options.readInput?.();
-}
-
-/** Throws if the store has no such method, or if there is no store. Help then uses the shipped store types. */
+/**
+ * Returns the method that the first word names. Throws if the store has no such method, or if there is no store. Help
+ * then uses the shipped store types.
+ */
 async function findMethod(
   context: Context,
-  name: string,
+  words: readonly string[],
   { isForHelp }: { isForHelp: boolean },
 ): Promise<StoreMethod> {
+  const name = words[0]!;
   let store: daemon.Store;
   try {
     store = await context.store();
@@ -240,13 +237,14 @@ async function findMethod(
     const method = await shippedMethod(name);
     if (method !== undefined && isForHelp) return method;
     rejectProgramName(name);
+    rejectReplacedCommand(words);
     throw unknownWithoutStore(name, error, { isMethod: method !== undefined });
   }
   const methods = await context.session.methodsOf(store, context.signal);
   const method = methods.get(name);
   if (method !== undefined) return method;
   rejectProgramName(name);
-  if ((await shippedMethod(name, store.type)) !== undefined) throw nodeTooOld(`"${name}"`);
+  rejectReplacedCommand(words);
   const foreign = await shippedMethod(name);
   if (foreign !== undefined) throw ofOtherType(foreign, store, methods);
   const hint = suggestCommand(name, methods.keys());
@@ -341,9 +339,10 @@ async function send(
     send: (page) =>
       atMs === undefined
         ? client.dynamic.call({ ...request, message: page }, { signal })
-        : client.store
-            .callAt({ ...request, message: page, atMs: BigInt(atMs) }, { signal })
-            .catch((error: unknown) => explainOldNode(error, "--at")),
+        : client.store.callAt(
+            { store: request.store, method: request.method, message: page, atMs: BigInt(atMs) },
+            { signal },
+          ),
   };
   const names = new AuthorNames(client, request.store, signal);
   const answer = isSearch(method) ? await runSearch(context.output, pages, names) : await callForPages(pages);
@@ -359,11 +358,10 @@ async function saveAnswer(
   { method, answer, target }: { method: StoreMethod; answer: Answer; target: Target | undefined },
 ): Promise<boolean> {
   if (outputFlagsOf(method).length === 0) return false;
-  const { output, session } = context;
-  const { mode, console } = session.options;
+  const { output } = context;
   const { reply } = answer;
   const file = fileOf(method.reply, reply);
-  const isPiped = output.isRaw || (mode === "one-shot" && !console.isTerminal && !output.json);
+  const isPiped = output.isRaw || (output.isPiped && !output.json);
   if (target === undefined && (file === undefined || !isPiped)) return false;
   const content = file ?? (reply as { value?: Uint8Array }).value;
   if (content === undefined) return false;
@@ -385,7 +383,8 @@ export async function showAnswer(
   for (const text of warnings) output.warn(text);
   if (output.isRaw) output.raw(method.reply, reply);
   else if (output.json) showJson(output, method, reply);
-  else output.rendering(await names.format((nameOf) => render(method.reply, reply, { ...output, nameOf })));
+  else if (!output.pipeReply(method.reply, reply))
+    output.rendering(await names.format((nameOf) => render(method.reply, reply, { ...output, nameOf })));
   const more = moreText(method, reply);
   if (more !== undefined) output.noteMore(more);
 }
@@ -456,8 +455,9 @@ async function helpLines(
   if (command !== undefined && command.path.length === words.length) return commandHelp(command);
   const family = prefixHelp(words);
   if (family !== undefined) return family;
-  if (words.length === 1) return methodHelp(await findMethod(context, words[0]!, { isForHelp: true }));
+  if (words.length === 1) return methodHelp(await findMethod(context, words, { isForHelp: true }));
   rejectHalfCommand(words);
+  rejectReplacedCommand(words);
   throw new UsageError(`unknown command "${words.join(" ")}"; help --all lists the commands`);
 }
 

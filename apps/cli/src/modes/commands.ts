@@ -1,21 +1,22 @@
 /** Runs commands at a prompt, from a script or from the command line, on a running or embedded node. */
-import { existsSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import type { LatticeClient } from "@lattice/rpc";
-import { LatticeError } from "@lattice/model";
+import { LatticeError, systemErrorName } from "@lattice/model";
 import { system } from "@lattice/system";
 import { InterruptedError, ReportedError } from "../errors.ts";
-import { asksForHelp, runWords } from "../line/run-line.ts";
+import { asksForHelp, checkCommand, runWords } from "../line/run-line.ts";
 import { stopOnSignal } from "../process/signals.ts";
 import { askUser } from "../terminal/ask-user.ts";
 import { findCommand } from "../commands/registry.ts";
 import { streamConsole } from "../terminal/console.ts";
 import type { Invocation } from "../line/invocation.ts";
-import { Session, type SessionOptions } from "../session/session.ts";
+import { NO_STORE_TEXT, Session, type SessionOptions } from "../session/session.ts";
 import { StateFiles } from "../session/state-files.ts";
 import type { World } from "../world.ts";
 import { openNode } from "./open-node.ts";
 import { runRepl } from "./repl.ts";
 import { ReplConsole } from "./repl-console.ts";
+import { webLine } from "./web-line.ts";
 
 export interface CommandInvocation extends Invocation {
   readonly mode: "repl" | "script" | "one-shot";
@@ -27,14 +28,16 @@ interface Node {
 }
 
 export async function runCommands(world: World, invocation: CommandInvocation): Promise<number> {
-  const node = opensNode(invocation) ? await embeddedNode(world, invocation) : daemonNode(world, invocation);
+  const warned = new Set<string>();
+  const node = await nodeFor(world, invocation, warned);
   const console =
     invocation.mode === "repl"
       ? new ReplConsole(world, invocation.color)
-      : streamConsole(world, invocation.color);
+      : { ...streamConsole(world, invocation.color), warned };
   const session = new Session({
     keepHeapSmall: world.keepHeapSmall,
     mode: invocation.mode,
+    isEmbedded: invocation.embedded,
     console,
     json: invocation.json,
     verbose: invocation.verbose,
@@ -42,7 +45,6 @@ export async function runCommands(world: World, invocation: CommandInvocation): 
     raw: invocation.raw,
     stale: invocation.stale,
     ...(invocation.mode === "one-shot" && {
-      readInput: () => readAll(world),
       streams: world,
       ...asking(world),
     }),
@@ -66,10 +68,32 @@ export async function runCommands(world: World, invocation: CommandInvocation): 
   }
 }
 
-function opensNode({ embedded, words, dataDirectory }: Invocation): boolean {
-  if (!embedded || findCommand(words)?.needsNoNode === true) return false;
-  // Help asks an existing node for its methods, but must not create one.
-  return (words[0] !== "help" && !asksForHelp(words)) || existsSync(dataDirectory);
+/** A node in this process makes a data directory and an identity, so a command that cannot use them gets none. */
+async function nodeFor(world: World, invocation: CommandInvocation, warned: Set<string>): Promise<Node> {
+  const { embedded, mode, words, dataDirectory } = invocation;
+  const command = findCommand(words);
+  if (!embedded || command?.needsNoNode === true) return daemonNode(world, invocation);
+  if (mode === "one-shot" && isUnused(dataDirectory)) {
+    if (command === undefined || words[0] === "help" || asksForHelp(words)) return NO_NODE;
+    checkCommand(command, words);
+  }
+  return await embeddedNode(world, invocation, warned);
+}
+
+const NO_NODE: Node = {
+  connect: () => Promise.reject(new LatticeError("failed-precondition", NO_STORE_TEXT)),
+  close: () => Promise.resolve(),
+};
+
+/** Whether neither a node, a keeper nor `openStore` has used the path. Opening explains a path that is not usable. */
+function isUnused(directory: string): boolean {
+  try {
+    return !readdirSync(directory).some((name) =>
+      /^(identity\.key|keeper\.key|meta\.db|intentions|stores)$/.test(name),
+    );
+  } catch (error) {
+    return systemErrorName(error) === "ENOENT";
+  }
 }
 
 function asking(world: World): Pick<SessionOptions, "ask"> {
@@ -86,10 +110,10 @@ function typedBefore({ embedded, hasOwnDataDirectory, dataDirectory, store }: In
   ];
 }
 
-async function embeddedNode(world: World, invocation: Invocation): Promise<Node> {
-  const node = await openNode(world, invocation);
+async function embeddedNode(world: World, invocation: Invocation, warned: Set<string>): Promise<Node> {
+  const node = await openNode(world, invocation, warned);
   // Goes to stderr, because the output may be for a program.
-  if (node.web !== undefined) streamConsole(world).err(`lattice: web ${node.web.link()}`);
+  if (node.web !== undefined) streamConsole(world).err(webLine(node.web, world.errors, invocation));
   return { connect: () => Promise.resolve(node.client), close: () => node.close() };
 }
 
@@ -114,12 +138,6 @@ function noDaemon(invocation: Invocation, cause: unknown): unknown {
     `no node is running on ${invocation.dataDirectory}; start one with: lattice --daemon${data} (or add --embedded)`,
     { cause },
   );
-}
-
-async function readAll({ input }: World): Promise<Uint8Array> {
-  const parts: Uint8Array[] = [];
-  for await (const part of input) parts.push(part as Uint8Array);
-  return Buffer.concat(parts);
 }
 
 /** Runs a single command: `lattice COMMAND …`. A stream runs until a signal. */

@@ -2,14 +2,14 @@
  * Implements `lattice __complete SHELL …`, which shells call when the user presses Tab. It never prints
  * errors, because they would disturb the user.
  *
- *   bash       input: the line up to the cursor; output: replacements for what bash considers the current word, quoted
+ *   bash       input: the line up to the cursor, and the end of it that bash replaces; output: quoted replacements
  *   zsh        input: the words up to the cursor, as typed; output: unquoted words, each with a tab and a description
  *   fish       like zsh, but only the last word is as typed; the others are unquoted
  */
 import { existsSync } from "node:fs";
-import { system } from "@lattice/system";
-import type { Candidate } from "../completion/candidate.ts";
-import { candidates, typedWords, type TypedWords } from "../completion/completion.ts";
+import { bashReplacement, scanBashLine } from "../completion/bash-line.ts";
+import type { Candidate, TypedWords } from "../completion/candidate.ts";
+import { candidates } from "../completion/completion.ts";
 import { streamConsole } from "../terminal/console.ts";
 import { takeFlags } from "../line/flags.ts";
 import { LINE_FLAGS, PROCESS_FLAGS, type Invocation } from "../line/invocation.ts";
@@ -17,36 +17,44 @@ import { defaultDataDirectory, socketPath } from "../data-directory.ts";
 import { oneLine } from "../print/text.ts";
 import { Session } from "../session/session.ts";
 import { StateFiles } from "../session/state-files.ts";
-import { splitWords } from "../line/tokenizer.ts";
 import type { World } from "../world.ts";
 
-export async function runComplete(world: World, { words: asked }: Invocation): Promise<number> {
-  const [shell, ...rest] = asked;
-  const line = shell === "bash" ? (rest[0] ?? "") : undefined;
-  const meant = rest.map((word, at) => (shell === "zsh" || at === rest.length - 1 ? unquoted(word) : word));
-  const words = line === undefined ? wordsOf(meant) : withoutProgram(typedWords(line));
+export async function runComplete(world: World, { words: [shell, ...rest] }: Invocation): Promise<number> {
   try {
-    const found = await candidatesIn(world, { ...words, flags: PROCESS_FLAGS });
+    const lines = await (shell === "bash" ? forBash(world, rest) : forOthers(world, shell, rest));
     const console = streamConsole(world);
-    for (const candidate of found)
-      console.out(line === undefined ? withHelp(candidate) : bashWord(line, words.last, candidate));
+    for (const line of lines) console.out(line);
   } catch {
     // Offers nothing.
   }
   return 0;
 }
 
-/** Removes quotes from a word, which may be unfinished. */
-function unquoted(word: string): string {
-  return splitWords(word).words[0] ?? "";
+async function forBash(world: World, [line = "", replaced]: readonly string[]): Promise<string[]> {
+  const { before, last } = scanBashLine(line);
+  const found = await candidatesIn(world, { before: before.slice(1), last, flags: PROCESS_FLAGS });
+  return found.flatMap(({ word }) => bashReplacement(word, { line, replaced }) ?? []);
 }
 
-function wordsOf(words: readonly string[]): TypedWords {
-  return { before: words.slice(0, -1), last: words.at(-1) ?? "" };
+async function forOthers(
+  world: World,
+  shell: string | undefined,
+  words: readonly string[],
+): Promise<string[]> {
+  const before = words.slice(0, -1).map((word) => (shell === "zsh" ? scanBashLine(word).last : word));
+  const typed = words.at(-1) ?? "";
+  const { last } = scanBashLine(shell === "fish" ? withoutFishEscapes(typed) : typed);
+  const found = await candidatesIn(world, { before, last, flags: PROCESS_FLAGS });
+  // fish inserts a leading "~" without an escape, and then expands it.
+  const expandsTilde = shell === "fish" && !/^['"\\]/.test(typed);
+  return found.filter(({ word }) => !(expandsTilde && word.startsWith("~"))).map(withHelp);
 }
 
-function withoutProgram({ before, last }: TypedWords): TypedWords {
-  return { before: before.slice(1), last };
+/** Unlike the other shells, fish has escapes in single quotes. */
+function withoutFishEscapes(word: string): string {
+  return word.replace(/\\.|"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?/gs, (piece) =>
+    piece.startsWith("'") ? piece.replace(/\\['\\]/g, "'$&'") : piece,
+  );
 }
 
 async function candidatesIn(world: World, typed: TypedWords): Promise<readonly Candidate[]> {
@@ -90,15 +98,8 @@ function selectionOf(before: readonly string[]): { data: string | undefined; sto
   }
 }
 
-function withHelp({ word, help }: Candidate): string {
-  return help === "" ? oneLine(word) : `${oneLine(word)}\t${oneLine(help)}`;
-}
-
-/** For bash, a new word starts after "=" and ":", and inside an open quote. */
-function bashWord(line: string, typed: string, { word }: Candidate): string {
-  const { open } = splitWords(line);
-  if (open === "'" || open === '"') return word;
-  const at = Math.max(typed.lastIndexOf("="), typed.lastIndexOf(":")) + 1;
-  const rest = word.slice(at);
-  return rest.endsWith("=") ? rest : system.quote(rest);
+function withHelp({ word, help, isStart }: Candidate): string {
+  // A tab at the end tells zsh that the word is complete, although it ends with "=".
+  if (word.endsWith("=") && isStart !== true) return `${word}\t`;
+  return help === "" ? word : `${word}\t${oneLine(help)}`;
 }

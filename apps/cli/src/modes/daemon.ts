@@ -8,6 +8,7 @@ import type { Invocation } from "../line/invocation.ts";
 import { aborted, stopOnSignal } from "../process/signals.ts";
 import type { World } from "../world.ts";
 import { openNode } from "./open-node.ts";
+import { webAddress, webLine } from "./web-line.ts";
 
 /**
  * With more stores than this, the heap is limited before they open, because it would not shrink again. That is worth
@@ -22,14 +23,19 @@ export async function runDaemon(world: World, invocation: Invocation): Promise<n
   const node = await openNode(world, invocation);
   try {
     await using _commands = await world.serveCommands?.(node.dataDirectory);
-    const { publicKey } = node;
+    const { publicKey, web } = node;
     const name = shortForm(publicKey);
-    const link = node.web?.link();
     const lines = invocation.json
-      ? [JSON.stringify({ node: toHex(publicKey), data: node.dataDirectory, web: link })]
+      ? [
+          JSON.stringify({
+            node: toHex(publicKey),
+            data: node.dataDirectory,
+            web: web && webAddress(web, world.output),
+          }),
+        ]
       : [
           `lattice: node ${name} ready, data ${node.dataDirectory}`,
-          ...(link === undefined ? [] : [`lattice: web ${link}`]),
+          ...(web === undefined ? [] : [webLine(web, world.output, invocation)]),
         ];
     // The node keeps running if the reader stops after the first line, as in `| head -1`.
     world.outliveReader();

@@ -94,6 +94,12 @@ export class ReplConsole implements Console {
     }
   }
 
+  /** Forgets the other lines. readline uses the same array, so it changes in place. */
+  filterHistory(isKept: (line: string) => boolean): void {
+    const { history } = this.#opened!;
+    history.splice(0, history.length, ...history.filter(isKept));
+  }
+
   prompt(text: string): void {
     const reader = this.#interface;
     if (reader === undefined) return;

@@ -4,22 +4,20 @@
  * It takes only plain calls of the selected store's methods. All other lines, including invalid ones, run alone
  * after the lines before them have finished.
  */
-import { isErrorCode, isText, LatticeError } from "@lattice/model";
+import { isErrorCode, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { AuthorNames } from "../session/author-names.ts";
 import { firstWords } from "../commands/registry.ts";
-import { lacksMethod } from "../compat/old-node.ts";
+import { needsJsonFields } from "../session/json-fields.ts";
 import { hasPartialPages } from "../session/method-pages.ts";
 import { Output } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
 import { showAnswer } from "../line/run-line.ts";
 import type { Session } from "../session/session.ts";
 import { storeKey } from "../session/store-key.ts";
-import { needsCheck } from "../session/data-store.ts";
-import { dataOf } from "../session/store-family.ts";
 import { encodeRequest, type StoreMethod } from "../session/store-methods.ts";
 import { tokenize } from "../line/tokenizer.ts";
-import type { ScriptLine } from "./script-lines.ts";
+import { hasInvalidBytes, type ScriptLine } from "./script-lines.ts";
 
 const CALL_COUNT_MAX = 512;
 const REQUEST_BYTES_MAX = 1 << 20;
@@ -48,7 +46,6 @@ export class ScriptPipeline {
   readonly #commandWords: ReadonlySet<string> = new Set(firstWords());
   /** Starts small, so that a script stops early if nobody reads its output. */
   #callCountMax = 2;
-  #isSupported = true;
 
   constructor(session: Session, signal: AbortSignal) {
     this.#session = session;
@@ -64,8 +61,7 @@ export class ScriptPipeline {
       using _progress = new Progress(this.#session.options.console, calls[0]!.method.name);
       reply = await this.#send(calls);
     } catch (error) {
-      this.#isSupported = !lacksMethod(error);
-      return this.#isSupported ? { doneCount: calls[0]!.offset, error } : { doneCount: 0 };
+      return { doneCount: calls[0]!.offset, error };
     }
     this.#callCountMax = Math.min(CALL_COUNT_MAX, 2 * this.#callCountMax);
     const outcome = await this.#show(calls, reply);
@@ -76,9 +72,8 @@ export class ScriptPipeline {
 
   /** The events of streams appear between the lines that cause them, so those lines run one by one. */
   get #isUsable(): boolean {
-    const { current, options, subscriptions } = this.#session;
-    if (current !== undefined && needsCheck(this.#session, dataOf(current))) return false;
-    return this.#isSupported && !options.unread.aborted && subscriptions.list().length === 0;
+    const { options, subscriptions } = this.#session;
+    return !options.unread.aborted && subscriptions.list().length === 0;
   }
 
   #collect(lines: readonly ScriptLine[], from: number): Call[] {
@@ -98,13 +93,17 @@ export class ScriptPipeline {
   }
 
   #parse(text: string): Omit<Call, "offset"> | "empty" | "alone" {
+    if (text.length > REQUEST_BYTES_MAX) return "alone";
     try {
-      const [name, ...words] = tokenize(text);
+      const [name, ...all] = tokenize(text);
       if (name === undefined) return "empty";
       const method = this.#commandWords.has(name) ? undefined : this.#session.knownMethods?.get(name);
       if (method === undefined || method.kind === "stream" || hasPartialPages(method)) return "alone";
-      if (!isText(text) || words.some((word) => FLAG_OR_FILE.test(word))) return "alone";
-      return { method, message: encodeRequest(method, { words }) };
+      const end = all.includes("--") ? all.indexOf("--") : all.length;
+      const words = all.slice(0, end);
+      if (hasInvalidBytes(text) || words.some((word) => FLAG_OR_FILE.test(word))) return "alone";
+      const given = { words, literal: all.slice(end + 1) };
+      return needsJsonFields(method, given) ? "alone" : { method, message: encodeRequest(method, given) };
     } catch {
       // The line then runs alone, which reports the error with its line number.
       return "alone";
@@ -114,7 +113,7 @@ export class ScriptPipeline {
   async #send(calls: readonly Call[]): Promise<daemon.PipelineReply> {
     const { current, options } = this.#session;
     const request = {
-      store: storeKey(dataOf(current!)),
+      store: storeKey(current!),
       stale: options.stale,
       calls: calls.map(({ method, message }) => ({ method: method.rpc, message })),
     };
@@ -135,7 +134,7 @@ export class ScriptPipeline {
     { messages, warnings, errorCode, errorMessage }: daemon.PipelineReply,
   ): Promise<Outcome> {
     const { current, options } = this.#session;
-    const names = new AuthorNames(await this.#session.client(), storeKey(dataOf(current!)), this.#signal);
+    const names = new AuthorNames(await this.#session.client(), storeKey(current!), this.#signal);
     for (const [at, message] of messages.entries()) {
       const { method, offset } = calls[at]!;
       try {

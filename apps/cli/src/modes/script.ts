@@ -2,14 +2,15 @@
  * Runs a script from standard input, up to the first error. Streams that are still open at the end keep the
  * script running.
  */
-import { isText, LatticeError } from "@lattice/model";
+import { LatticeError, sizeText } from "@lattice/model";
 import { EXIT_FAILURE, formatError, UsageError } from "../errors.ts";
+import { INPUT_BYTES_MAX } from "../files/read-bounded.ts";
 import { asksForJson, runWords } from "../line/run-line.ts";
 import type { Session } from "../session/session.ts";
 import { aborted, stopOnSignal } from "../process/signals.ts";
 import { isComment, tokenize } from "../line/tokenizer.ts";
 import type { World } from "../world.ts";
-import { scriptLines, type ScriptLine } from "./script-lines.ts";
+import { hasInvalidBytes, isTooLong, scriptLines, type ScriptLine } from "./script-lines.ts";
 import { ScriptPipeline } from "./script-pipeline.ts";
 
 export async function runScript(world: World, session: Session): Promise<number> {
@@ -45,8 +46,16 @@ async function runLine(
 ): Promise<boolean> {
   let words: readonly string[] = [];
   try {
-    if (!isText(text) && !isComment(text)) {
-      throw new UsageError("the script is not UTF-8 text: save it as UTF-8, and write other bytes as hex:…");
+    if (isTooLong(text)) {
+      throw new LatticeError(
+        "too-large",
+        `the command has more than ${sizeText(INPUT_BYTES_MAX)}: close its quotes, or give a large value as @FILE`,
+      );
+    }
+    if (hasInvalidBytes(text) && !isComment(text)) {
+      throw new UsageError(
+        'the script is not UTF-8 text: save it as UTF-8, and write other bytes as hex:… in a command without "--"',
+      );
     }
     words = tokenize(text);
     if (words.length > 0 && session.options.unread.aborted) {

@@ -1,11 +1,9 @@
 /** Runs `peer keep`. */
-import { counted, LatticeError } from "@lattice/model";
+import { counted } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { shortHex } from "@lattice/model/internal/short-form";
 import type { CommandArguments } from "../commands/command.ts";
 import { writeToRoot } from "../commands/root-write.ts";
-import { explainOldNode } from "../compat/old-node.ts";
-import { labelOf } from "../doctor/steps.ts";
 import type { Context } from "../line/context.ts";
 import { parseMomentMs } from "../line/moment.ts";
 import { oneLine } from "../print/text.ts";
@@ -19,22 +17,15 @@ export async function keepWrites(context: Context, args: CommandArguments): Prom
   const store = await context.store();
   const request = { store: storeKey(store), member: args.text("member"), untilMs };
   const send = (dryRun: boolean): Promise<daemon.KeepWritesReply> =>
-    client.store.keepWrites({ ...request, dryRun }, { signal }).catch(explainOldNode);
+    client.store.keepWrites({ ...request, dryRun }, { signal });
   const show = (reply: daemon.KeepWritesReply): void => {
     output.show("KeepWritesReply", reply, () => linesOf(reply));
     for (const line of reply.warnings) output.warn(line);
-    if (reply.raisesLevel) output.note(`${upgradeText(reply)}; this cannot be undone`);
   };
-  const plan = await send(true);
   if (args.has("dry-run")) {
-    show(plan);
+    show(await send(true));
     return output.note("nothing has changed yet");
   }
-  if (plan.outdated.length > 0 && !args.has("yes"))
-    throw new LatticeError(
-      "failed-precondition",
-      `${upgradeText(plan)}. This cannot be undone: --dry-run shows the details, --yes continues`,
-    );
   await writeToRoot(context, { store, args }, async () => show(await send(false)));
 }
 
@@ -44,10 +35,4 @@ function linesOf({ name, stores }: daemon.KeepWritesReply): string[] {
     const later = cutCount > 0n ? `; ${counted(cutCount, "later one stays", "later ones stay")} cut` : "";
     return `${oneLine(store.name) || shortHex(storeId)}: ${counted(keptCount, "write")} of ${oneLine(name)} kept${later}`;
   });
-}
-
-function upgradeText({ outdated }: daemon.KeepWritesReply): string {
-  const paused =
-    outdated.length > 0 ? `, so ${outdated.map(labelOf).join(", ")} may show old values until updated` : "";
-  return `the root store will need a newer Lattice than 0.3${paused}`;
 }

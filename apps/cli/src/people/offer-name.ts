@@ -20,5 +20,5 @@ export async function offerName(context: Context, { mayAsk }: { mayAsk: boolean 
     while (name === "") name = (await ask([prompt], { isShown: true }))[0]!.trim() || login;
     return void (await node.renamePerson({ name }, { signal }));
   }
-  output.note('others know you by the name of your first device; "person rename NAME" gives you your own');
+  output.note('others know you by the name of your first device; "account rename NAME" gives you your own');
 }

@@ -1,14 +1,14 @@
 /** Gets a recovery phrase from a file, standard input, the environment or the terminal. The node checks its words. */
 import { decodeText, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import { assertNewNode } from "../compat/old-node.ts";
 import { UsageError } from "../errors.ts";
+import { SECRET_BYTES_MAX } from "../files/read-bounded.ts";
+import { readInput } from "../files/read-input.ts";
 import { readSmallFile } from "../identity/small-file.ts";
 import type { Context } from "../line/context.ts";
 import { PHRASE_FILE_FLAG } from "./phrase-flags.ts";
 
 export async function readPhrase(context: Context, args: CommandArguments): Promise<string> {
-  await assertNewNode(context, "a recovery phrase");
   const path = args.value(PHRASE_FILE_FLAG.name);
   const text =
     path === undefined
@@ -30,12 +30,14 @@ async function askForPhrase({ ask }: Context): Promise<string> {
 }
 
 export async function readText(context: Context, path: string): Promise<string> {
-  const { readInput } = context.session.options;
   // A terminal would show the words.
   if (path === "-" && context.ask !== undefined) return await askForPhrase(context);
-  if (path === "-" && readInput === undefined)
+  const bytes = await (path === "-"
+    ? readInput(context, SECRET_BYTES_MAX)
+    : readSmallFile(path, "a recovery phrase"));
+  if (bytes === undefined)
     throw new UsageError("standard input has the script: give --phrase-file a file, or use LATTICE_PHRASE");
-  const text = decodeText(await (path === "-" ? readInput!() : readSmallFile(path, "a recovery phrase")));
+  const text = decodeText(bytes);
   if (text !== undefined) return text;
   throw new LatticeError("invalid-argument", `${path} is not a text file: save the phrase as UTF-8 text`);
 }

@@ -15,7 +15,6 @@ const NODE_FIELDS: ReadonlySet<FieldInfo> = new Set(
 const NODE_WORDS: Readonly<Record<string, string>> = {
   self: "this device",
   same: "in sync",
-  outdated: "needs an update",
   rebuilding: "rebuilding",
   cut: "cut by a removal",
   "cut-count": "cut by removals",

@@ -2,6 +2,7 @@
  * Colors for text by its meaning. Only this file defines colors; output to pipes and files has none.
  */
 import type { Environment } from "../world.ts";
+import { escapeText } from "./text.ts";
 
 export type Tone =
   | "title"
@@ -68,6 +69,17 @@ export function paintLanes(paint: Paint, line: string): string {
       return character === " " ? character : paint(lane, character);
     })
     .join("");
+}
+
+/** Matches a color of this file, or else one character that `escapeText` may change, except line breaks and tabs. */
+const COLOR_OR_CONTROL = new RegExp(
+  `\\u001b\\[(?:0|${Object.values(CODES).join("|")})m|(?![\\n\\t])[\\p{Cc}\\u2028-\\u2069]`,
+  "gu",
+);
+
+/** Like `escapeText`, but keeps the colors of this file, line breaks and tabs. */
+export function escapePainted(text: string): string {
+  return text.replace(COLOR_OR_CONTROL, (found) => (found.length > 1 ? found : escapeText(found)));
 }
 
 /** Removes colors, for example to measure the width. */

@@ -1,5 +1,5 @@
 /** Shows a change of a role, and what a revocation keeps and cuts. */
-import { daemon } from "@lattice/proto";
+import type { daemon } from "@lattice/proto";
 import { shortHex } from "@lattice/model/internal/short-form";
 import { labelOf } from "../doctor/steps.ts";
 import type { Paint } from "./paint.ts";
@@ -31,7 +31,6 @@ export function roleChangeLines(reply: daemon.RoleReply, options: RoleChangeOpti
       reply.openInviteCount === 0
         ? []
         : [`${reply.openInviteCount} open; if ${name} may have seen one, withdraw it (see: peer invites)`],
-    software: softwareTexts(reply),
   });
 }
 
@@ -99,18 +98,4 @@ function admittedText(member: daemon.AdmittedMember, { keepAdmitted, isDone }: R
   if (!member.cut || keepAdmitted) return `${labelOf(member)} stays ${member.role}`;
   const remedy = isDone ? '"peer readmit" or "peer role" gives it back' : "--keep-admitted keeps it";
   return `${labelOf(member)} loses the role ${member.role}; ${remedy}`;
-}
-
-function softwareTexts(reply: daemon.RoleReply): string[] {
-  const serves = reply.roleTo === "" ? `, and still syncs with ${labelOf(reply)},` : "";
-  return [
-    ...(reply.raisesFence
-      ? ["from then on, the store needs a newer Lattice than 0.1; this cannot be undone"]
-      : []),
-    ...reply.outdated.map((member) =>
-      member.readiness === daemon.MemberReadiness_Readiness.WAITING
-        ? `${labelOf(member)} shows old values${serves} until it is updated`
-        : `${labelOf(member)} has an unknown version; older software shows old values until it is updated`,
-    ),
-  ];
 }

@@ -26,7 +26,9 @@ export function statusLines(status: daemon.StoreStatus, options: RenderOptions):
           .filter((row) => row[1] !== "")
           .map(([label, text]) => [(options.paint ?? plainPaint)("faint", label!), text!]);
   const rest = blockRows(
-    daemon.StoreStatus.fields.filter((field) => !["store", "receipts", "window"].includes(field.name)),
+    daemon.StoreStatus.fields.filter(
+      (field) => !["store", "receipts", "window", "level"].includes(field.name),
+    ),
     { ...status, warnings: status.warnings.filter((text) => text !== store?.statusText) },
     options,
   );
@@ -35,8 +37,8 @@ export function statusLines(status: daemon.StoreStatus, options: RenderOptions):
   return alignRows([...own, ...rest, ...window, ...copies]);
 }
 
-/** Returns an error if the sync failed with every member, for their reasons or those of this node; undefined otherwise. */
-export function syncProblem({ peers }: daemon.SyncReply): LatticeError | undefined {
+/** Returns an error if the sync failed with every member, or has left files behind; undefined otherwise. */
+export function syncProblem({ peers, missing }: daemon.SyncReply): LatticeError | undefined {
   const [first, ...others] = peers;
   if (first === undefined) {
     return new LatticeError(
@@ -44,6 +46,8 @@ export function syncProblem({ peers }: daemon.SyncReply): LatticeError | undefin
       "this store has no other members yet; invite one with: peer invite",
     );
   }
+  if (missing.length > 0)
+    return new LatticeError("unavailable", `not in sync: ${missing.map(oneLine).join("; ")}`);
   if (peers.some(({ error, same }) => error === "" || same)) return undefined;
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
   return new LatticeError(

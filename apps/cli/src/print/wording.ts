@@ -14,8 +14,8 @@ export const COMMAND_WORDING: Required<Wording> = {
   unarchive: (store) => `run "store unarchive${store === "" ? "" : ` ${quoteWord(store)}`}"`,
   destroy: (team) =>
     team === "" ? 'use "store destroy" to end the store' : `run "team destroy ${quoteWord(team)}"`,
-  leave: 'use "store leave"',
-  "end-root": 'run "store leave" or "store destroy"',
+  leave: 'use "team leave --this-device"',
+  "end-root": 'run "team leave TEAM" or "team destroy TEAM"',
   "end-child": 'run "store destroy", or "store sync-children" in its parent,',
   "delete-store": 'run "store delete"',
   "delete-copy": '"store delete"',
@@ -29,7 +29,7 @@ export const COMMAND_WORDING: Required<Wording> = {
 
   verify: 'run "store verify"',
   rebuild: 'run "store rebuild"',
-  restore: 'run "join LINK" with a link from "peer link" on another member, or "store import BACKUP"',
+  restore: 'run "team join LINK" with a link from "peer link" on another member, or "store import BACKUP"',
   upkeep: (task) => `"store ${task}"`,
   "resume-writes": 'run "store resume-writes"',
   export: 'save them with "store export"',
@@ -74,11 +74,11 @@ export const COMMAND_WORDING: Required<Wording> = {
   "keep-admitted": "add --keep-admitted",
   "keep-writes": (member) => `run "peer keep ${member}"`,
 
-  "add-device": 'run "device add"',
-  "list-devices": '"device list" shows them',
-  "remove-device": (name) => `run "device remove ${quoteWord(name)}"`,
-  "create-phrase": 'run "person create"',
-  "give-old-phrase": 'run "person replace-phrase --phrase" with it',
+  "add-device": 'run "account link"',
+  "list-devices": '"peer list" shows them',
+  "remove-device": (name) => `run "peer revoke --device ${quoteWord(name)}"`,
+  "create-phrase": 'run "account save"',
+  "give-old-phrase": 'run "account new-phrase --phrase" with it',
   "give-phrase": 'add "--phrase"',
   recover: 'run "store import" again with --phrase ("account restore DIR" for the backup of an account)',
   "confirm-phrase": 'run "account phrase"',
@@ -150,5 +150,4 @@ export const COMMAND_WORDING: Required<Wording> = {
   "serve-web-remote": 'start it with "lattice --daemon --web-remote 8443"',
   "other-remote-address": "choose another with --web-remote [HOST:]PORT",
   "open-web-link": 'open the link from "lattice node link"',
-  "renew-web-link": 'with "lattice node link"',
 };

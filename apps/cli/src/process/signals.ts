@@ -20,6 +20,17 @@ interface StoppingOptions {
 /** By convention, 128 plus the number of the signal. */
 const EXIT_CODES: Readonly<Partial<Record<SignalName, number>>> = { SIGINT: 130, SIGHUP: 129 };
 
+const stoppedWorlds = new WeakSet<World>();
+
+/** Notes that a signal has asked the program to end. */
+export function noteStopped(world: World): void {
+  stoppedWorlds.add(world);
+}
+
+export function isStopped(world: World): boolean {
+  return stoppedWorlds.has(world);
+}
+
 /** Aborts `signal` on the first signal. The second one ends the process, even if closing hangs. */
 export function stopOnSignal(world: World, { isServer = false }: StoppingOptions = {}): Stopping {
   const isDetached =
@@ -33,6 +44,7 @@ export function stopOnSignal(world: World, { isServer = false }: StoppingOptions
   const stopBy = (name: SignalName) => {
     const stop = () => {
       dispose();
+      noteStopped(world);
       exitCode = isDetached ? undefined : EXIT_CODES[name];
       abort.abort();
     };

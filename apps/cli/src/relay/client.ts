@@ -16,10 +16,10 @@ const HELLO_MS_MAX = 1_000;
 const PASSED = /^(LATTICE_(DATA|STORE)|TERM|NO_COLOR|FORCE_COLOR|_)$/;
 
 /** Resolves to the exit code, to "lost" if the daemon has gone meanwhile, or to undefined if it has not got the command. */
-export function relay(caller: Caller): Promise<number | "lost" | undefined> {
+export async function relay(caller: Caller): Promise<number | "lost" | undefined> {
   const { output, errors, unread } = caller;
   const command = simpleCommand(caller.argv);
-  if (command === undefined) return Promise.resolve(undefined);
+  if (command === undefined) return undefined;
   const own = command.data ?? (caller.env["LATTICE_DATA"] || undefined);
   const directory = resolve(own ?? defaultDataDirectory(caller.env));
   const request: Request = {
@@ -35,9 +35,10 @@ export function relay(caller: Caller): Promise<number | "lost" | undefined> {
     },
     columns: errors.columns,
   };
-  const address = addressIn(directory);
-  if (address === undefined) return Promise.resolve(undefined);
-  return new Promise((end) => {
+  using short = system.shortPath(relayPath(directory));
+  const address = addressOf(short.path);
+  if (address === undefined) return undefined;
+  return await new Promise((end) => {
     let outcome: number | "lost" | undefined;
     const removers: (() => void)[] = [];
     const forgetSignals = (): void => removers.splice(0).forEach((remove) => remove());
@@ -78,9 +79,9 @@ export function relay(caller: Caller): Promise<number | "lost" | undefined> {
   });
 }
 
-function addressIn(directory: string): string | undefined {
+function addressOf(path: string): string | undefined {
   try {
-    return system.socketAddress(relayPath(directory));
+    return system.socketAddress(path);
   } catch {
     // The daemon is too busy, which the command itself will say.
     return undefined;

@@ -41,13 +41,25 @@ export function frameOf(kind: number, content: string | Uint8Array = ""): Buffer
 }
 
 export function readFrames(socket: Socket, onFrame: (kind: number, content: Buffer) => void): void {
-  let pending: Buffer = Buffer.alloc(0);
+  let pieces: Buffer[] = [];
+  let missingBytes = HEADER_BYTES;
   socket.on("data", (piece: Buffer) => {
-    pending = Buffer.concat([pending, piece]);
-    while (pending.length >= HEADER_BYTES && pending.length >= HEADER_BYTES + pending.readUInt32BE(1)) {
-      const frame = pending.subarray(0, HEADER_BYTES + pending.readUInt32BE(1));
+    pieces.push(piece);
+    missingBytes -= piece.length;
+    // Joining after each piece would copy a large frame many times.
+    if (missingBytes > 0) return;
+    let pending = Buffer.concat(pieces);
+    while (pending.length >= frameBytes(pending)) {
+      const frame = pending.subarray(0, frameBytes(pending));
       pending = pending.subarray(frame.length);
       onFrame(frame[0]!, frame.subarray(HEADER_BYTES));
     }
+    pieces = [pending];
+    missingBytes = frameBytes(pending) - pending.length;
   });
+}
+
+/** The size of the frame that begins here, as far as it is known. */
+function frameBytes(start: Buffer): number {
+  return HEADER_BYTES + (start.length < HEADER_BYTES ? 0 : start.readUInt32BE(1));
 }

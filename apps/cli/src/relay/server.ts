@@ -4,7 +4,7 @@ import { createServer, type Socket } from "node:net";
 import { Readable, Writable } from "node:stream";
 import { claimSocket } from "@lattice/system";
 import { main } from "../main.ts";
-import { systemNodeAccess, type NodeAccess, type Reflection } from "../node-access.ts";
+import { connectUnchecked, systemNodeAccess, type NodeAccess, type Reflection } from "../node-access.ts";
 import type { SignalName, World } from "../world.ts";
 import { frameOf, Kind, programName, readFrames, relayPath, type Request } from "./frames.ts";
 import { simpleCommand } from "./simple-command.ts";
@@ -16,7 +16,7 @@ export async function serveCommands(dataDirectory: string): Promise<AsyncDisposa
   const server = createServer((socket) => serve(socket.unref(), { hello, node }));
   server.on("error", () => {});
   const listen = async (address: string): Promise<void> =>
-    void (await once(server.listen(address), "listening"));
+    void (await once(server.listen({ path: address, exclusive: true }), "listening"));
   // Without the socket, commands run themselves.
   const claim = await claimSocket(relayPath(dataDirectory), listen).catch(() => undefined);
   return {
@@ -31,7 +31,7 @@ export async function serveCommands(dataDirectory: string): Promise<AsyncDisposa
 function accessTo(dataDirectory: string): NodeAccess {
   const reflections = new Map<string, Promise<Reflection>>();
   return {
-    connect: () => systemNodeAccess.connect(dataDirectory),
+    connect: () => connectUnchecked(dataDirectory),
     open: () => Promise.reject(new Error("a simple command opens no node")),
     reflect(descriptors) {
       const key = Buffer.from(descriptors).toString("latin1");

@@ -21,6 +21,12 @@ export function simpleCommand(words: readonly string[]): SimpleCommand | undefin
   for (let at = 0; at < words.length; at++) {
     const word = words[at]!;
     const next = words[at + 1] ?? "@";
+    if (word === "--") {
+      // A field for an id or a file reads these words even here.
+      if (words.slice(at).some((each) => /^(@|-$)/.test(each))) return undefined;
+      argv.push(...words.slice(at));
+      break;
+    }
     if (word === "--data" && data === undefined && !LOCAL.test(next)) data = words[++at];
     else if (WITH_VALUE.test(word) && !LOCAL.test(next.replace(/^-(?=\$?\w)/, "")))
       argv.push(word, words[++at]!);

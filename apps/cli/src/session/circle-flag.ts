@@ -1,7 +1,6 @@
 /** Implements `--circle`, which turns a command to the tables of one of the user's circles. */
 import { equalBytes, LatticeError, toHex } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { oneLine } from "../print/text.ts";
 import { storeKey } from "./store-key.ts";
@@ -55,9 +54,7 @@ async function ownCircles(context: Context): Promise<OwnCircle[]> {
   const { signal } = context;
   const { store } = await context.client();
   const request = { store: storeKey(await context.store()) };
-  const { circles } = await store
-    .listCircles(request, { signal })
-    .catch((error: unknown) => explainOldNode(error, "circles"));
+  const { circles } = await store.listCircles(request, { signal });
   const { peers, former } = await store.listPeers(request, { signal });
   const persons = [...peers, ...former].flatMap(({ person }) => person ?? []);
 

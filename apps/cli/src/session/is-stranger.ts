@@ -4,7 +4,7 @@ import { storeKey } from "./store-key.ts";
 
 /** Whether this node has never been a member of an open root store, as after the import of somebody else's export. */
 export async function isStrangerTo({ client, signal }: Context, root: daemon.Store): Promise<boolean> {
-  if (root.problem !== "" || ["leaving", "left", "removed"].includes(root.status)) return false;
+  if (root.problem !== "" || root.outside === true) return false;
   const { peers } = await (await client()).store.listPeers({ store: storeKey(root) }, { signal });
   return !peers.some(({ self }) => self);
 }

@@ -20,16 +20,18 @@ import {
 import { Subscriptions } from "./subscriptions.ts";
 import type { Environment, World } from "../world.ts";
 
+export const NO_STORE_TEXT = 'there is no store yet; run "team create NAME" or "team join INVITE"';
+
 export interface SessionOptions {
   readonly mode: "repl" | "script" | "one-shot";
+  /** Whether the node runs in this process, and so ends with it. */
+  readonly isEmbedded?: boolean;
   readonly console: Console;
   readonly json: boolean;
   readonly verbose: boolean;
   readonly bytes: BytesForm;
   readonly raw: boolean;
   readonly stale: boolean;
-  /** Reads the whole standard input. Undefined if commands come from there. */
-  readonly readInput?: () => Promise<Uint8Array>;
   /** Standard input and output, for data of any size. Undefined at the prompt and in scripts. */
   readonly streams?: Pick<World, "input" | "output" | "errors" | "outliveReader">;
   /** Undefined without a terminal. Commands use `Context.ask`, which the progress line does not erase. */
@@ -51,8 +53,6 @@ export interface SessionOptions {
 export class Session {
   readonly options: SessionOptions;
   readonly subscriptions = new Subscriptions();
-  /** The ids of the roots that `dataStore` has checked for data in a child, so that its note appears once. */
-  readonly checkedRoots = new Set<string>();
   #client: Promise<LatticeClient> | undefined;
   #current: daemon.Store | undefined;
   #hasLookedUpStore = false;
@@ -167,9 +167,9 @@ export class Session {
   }
 
   #noStoreText(stores: readonly daemon.Store[]): string {
-    if (stores.length === 0) return 'there is no store yet; run "team create NAME" or "team join INVITE"';
+    if (stores.length === 0) return NO_STORE_TEXT;
     if (this.options.mode === "one-shot") {
-      if (stores.every(({ parentId, dataId }) => parentId.length > 0 || dataId))
+      if (stores.every(({ parentId, encrypted }) => parentId.length > 0 || encrypted))
         return "there are several teams; choose one with --team (see: team list)";
       return "there are several stores; choose one with --store or LATTICE_STORE (see: store list)";
     }

@@ -11,9 +11,3 @@ export function ancestry(store: daemon.Store, all: readonly daemon.Store[]): dae
 export function isInUse({ status }: daemon.Store): boolean {
   return status === "";
 }
-
-/** For the root of a team, returns the child with its data, which has the same name for users. */
-export function dataOf(store: daemon.Store): daemon.Store {
-  const { dataId, ...rest } = store;
-  return dataId === undefined ? store : { ...rest, id: dataId, parentId: store.id };
-}

@@ -7,14 +7,14 @@ import { methodKindOf, type MethodKind } from "@lattice/rpc/internal/method-kind
 import type { LatticeClient } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
 import type { shippedStoreTypes } from "@lattice/runtime/offered-types";
+import type { FieldInfo } from "@protobuf-ts/runtime";
 import type { ServiceInfo } from "@protobuf-ts/runtime-rpc";
-import { UsageError } from "../errors.ts";
 import {
   namedFields,
   parseArguments,
   positionalFields,
+  takesText,
   typedFields,
-  type ArgumentOptions,
   type ArgumentWords,
 } from "../fields/arguments.ts";
 import { pairsFieldOf } from "../fields/json-words.ts";
@@ -64,10 +64,9 @@ export async function defaultMethods(): Promise<ReadonlyMap<string, StoreMethod>
   return methodsOfType((await import("@lattice/runtime/offered-types")).shippedStoreTypes[0]!);
 }
 
-/** Returns the method of the first shipped store type that has it, or of the given type, without a node. */
-export async function shippedMethod(name: string, ofType?: string): Promise<StoreMethod | undefined> {
-  const all = (await import("@lattice/runtime/offered-types")).shippedStoreTypes;
-  const types = all.filter(({ type }) => ofType === undefined || type === ofType);
+/** Returns the method of the first shipped store type that has it, without a node. */
+export async function shippedMethod(name: string): Promise<StoreMethod | undefined> {
+  const types = (await import("@lattice/runtime/offered-types")).shippedStoreTypes;
   return types.map((type) => methodsOfType(type).get(name)).find((method) => method !== undefined);
 }
 
@@ -132,22 +131,11 @@ export function methodSummary({ summary, role }: StoreMethod): string {
   return role === "" ? summary : `${summary} (needs the role ${role})`.trimStart();
 }
 
-/** Returns the encoded request for the given arguments. */
-export function encodeRequest(method: StoreMethod, given: ArgumentWords, input?: Uint8Array): Uint8Array {
-  return method.request.toBinary(parseRequest(method, given, { input }));
-}
-
-export function parseRequest(
-  method: StoreMethod,
-  given: ArgumentWords,
-  options: Omit<ArgumentOptions, "isComplete">,
-): Record<string, unknown> {
-  try {
-    const isComplete = method.kind === "command";
-    return parseArguments(method.request, given, { ...options, isComplete }) as Record<string, unknown>;
-  } catch (error) {
-    throw error instanceof UsageError ? new UsageError(error.message, method.usage) : error;
-  }
+/** Returns the encoded request for arguments that name neither a file nor standard input. */
+export function encodeRequest(method: StoreMethod, given: ArgumentWords): Uint8Array {
+  return method.request.toBinary(
+    parseArguments(method.request, given, { isComplete: method.kind === "command" }),
+  );
 }
 
 type MethodShape = Pick<StoreMethod, "name" | "kind" | "request">;
@@ -159,12 +147,16 @@ function usageOf({ name, kind, request }: MethodShape): string {
     const word = kebabCase(field.name).toUpperCase() + (isRepeated(field) ? "…" : "");
     return kind === "command" && !hasPresence(field) ? word : `[${word}]`;
   });
+  const isEndless = positionalFields(request).some((field) => isRepeated(field) && takesText(field));
+  // A JSON object, a list of texts, or the position that the field replaces would take the word `name=VALUE`.
+  const needsFlag = (field: FieldInfo): boolean =>
+    pairs !== undefined || (kind === "command" && (isEndless || hasPresence(field)));
   const named = namedFields(request).map((field) => {
     if (field === pairs) return PAIRS_USAGE;
     const word = kebabCase(field.name);
     if (isBool(field) && !isRepeated(field)) return `[--${word}]`;
     const value = field.kind === "map" ? "KEY=VALUE" : word.toUpperCase();
-    return `[${pairs === undefined ? `${word}=` : `--${word} `}${value}]${isRepeated(field) || field.kind === "map" ? "…" : ""}`;
+    return `[${needsFlag(field) ? `--${word} ` : `${word}=`}${value}]${isRepeated(field) || field.kind === "map" ? "…" : ""}`;
   });
   return [name, ...positional, ...named].join(" ");
 }

@@ -99,12 +99,14 @@ export async function* itemsUntilAborted<T>(
   signal: AbortSignal,
 ): AsyncGenerator<T> {
   const iterator = stream[Symbol.asyncIterator]();
-  const aborted = Promise.withResolvers<"aborted">();
+  let aborted = Promise.withResolvers<"aborted">();
   const onAbort = () => aborted.resolve("aborted");
   signal.addEventListener("abort", onAbort, { once: true });
-  if (signal.aborted) onAbort();
   try {
     while (true) {
+      // A pending promise keeps the result of each race that it was in, so one for all items would keep them all.
+      aborted = Promise.withResolvers();
+      if (signal.aborted) onAbort();
       const next = iterator.next();
       const result = await Promise.race([next, aborted.promise]);
       if (result === "aborted") {

@@ -1,7 +1,6 @@
 /** `--wait`: a command that writes returns only when other members have the write on disk. */
 import { LatticeError, type FileRef } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
-import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { parseDurationMs } from "../line/duration.ts";
 import { UsageError } from "../errors.ts";
@@ -76,7 +75,7 @@ export async function waitFor(
   context: Context,
   request: Partial<daemon.WaitRequest>,
 ): Promise<daemon.WaitReply> {
-  return (await context.client()).store.wait(request, { signal: context.signal }).catch(explainOldNode);
+  return (await context.client()).store.wait(request, { signal: context.signal });
 }
 
 function withPrefix(prefix: string, cause: unknown): LatticeError {

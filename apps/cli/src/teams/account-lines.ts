@@ -5,15 +5,15 @@ import type { Paint } from "../print/paint.ts";
 import { alignRows } from "../print/table.ts";
 import { oneLine } from "../print/text.ts";
 
-const SEE_WARNINGS = "no: see the warnings";
+const NAMED_MEMBERS_MAX = 3;
 
-export function teamLines({ teams, devices }: daemon.Account, paint: Paint): string[] {
+export function teamLines({ teams, unlistedTeams, devices }: daemon.Account, paint: Paint): string[] {
   const head = ["TEAM", "ID", "ROLE", "COPY"].map((label) => paint("title", label));
-  const rows = teams.map((team) => [
+  const rows = [...teams, ...unlistedTeams].map((team) => [
     oneLine(team.name),
     shortHex(team.id),
     team.roleUnconfirmed === true ? `${team.role} (unconfirmed)` : team.role || "-",
-    copyText(team, devices),
+    copyText(team, devices) + (unlistedTeams.includes(team) ? "; not in your account" : ""),
   ]);
   return rows.length === 0 ? [] : alignRows([head, ...rows]);
 }
@@ -34,54 +34,71 @@ export function accountLines(
 }
 
 function sectionsOf(account: daemon.Account): Sections {
-  const { name, saved, needsMoreThanKeeper, phraseSaved, phraseLost, devices, teams, keepers } = account;
-  const copies = devices.filter(({ hasEverything }) => hasEverything);
-  const despiteCopies = needsMoreThanKeeper ? SEE_WARNINGS : "no: not on a keeper";
-  const unsaved = copies.length > 0 ? despiteCopies : "no";
+  const { name, phraseSaved, phraseLost, devices, teams, keepers } = account;
   const phrase = phraseSaved ? "written down" : "only on this device";
+  const teamLine = (team: daemon.AccountTeam): string => `${oneLine(team.name)}: ${copyText(team, devices)}`;
   return {
     name: name === "" ? [] : [oneLine(name)],
-    saved: [saved ? "yes: the phrase and a keeper's address bring back all teams" : unsaved],
-    copies: copies.length === 0 ? [] : [`everything is also on ${namesOf(copies, devices)}`],
+    saved: savedLines(account),
     phrase: [phraseLost ? "lost" : phrase],
     keepers: keepers.map(oneLine),
     devices: devices.map(
       (device) => `${shortHex(device.peer)}  ${oneLine(device.name)}${device.self ? " (this one)" : ""}`,
     ),
-    teams: teams.map((team) => `${oneLine(team.name)}: ${copyText(team, devices)}`),
+    teams: teams.filter(({ plain }) => plain !== true).map(teamLine),
+    plain: teams.filter(({ plain }) => plain === true).map(teamLine),
+    unlisted: account.unlistedTeams.map(teamLine),
   };
 }
 
-/** What a person at a terminal reads instead: one verdict with its consequence, and what each new word means. */
+/** A person at a terminal also reads the consequence of a "no", and what each new word means. */
 function explainedSections(account: daemon.Account): Sections {
   const { saved, phraseSaved, keepers } = account;
   return {
-    ...(!saved && { saved: explainUnsaved(account), copies: [] }),
+    ...(!saved && !hasCopies(account) && { saved: ["no: if you lose this device, you may lose data"] }),
     ...(!phraseSaved && { phrase: ["not written down (twelve words that open your account)"] }),
     ...(keepers.length === 0 && { keepers: ["none (a keeper is a server that holds an encrypted copy)"] }),
   };
 }
 
-function explainUnsaved({ needsMoreThanKeeper, devices }: daemon.Account): string[] {
-  const copies = devices.filter(({ hasEverything }) => hasEverything);
-  if (copies.length === 0) return ["no: if you lose this device, you may lose data"];
-  if (needsMoreThanKeeper) return [SEE_WARNINGS];
+/** Answers two questions: whether the data survives the loss of this device, and whether it survives the loss of all. */
+function savedLines(account: daemon.Account): string[] {
+  const { saved, needsMoreThanKeeper, devices } = account;
+  if (saved) return ["yes: the phrase and a keeper's address bring back all teams"];
+  if (!hasCopies(account)) return ["no"];
+  const complete = devices.filter(({ hasEverything }) => hasEverything);
   return [
-    `on your devices: everything is also on ${namesOf(copies, devices)}`,
-    'to survive the loss of all of them, run "account backup DIR" now and then',
+    complete.length > 0
+      ? `on your devices: everything is also on ${namesOf(complete, devices)}`
+      : "on other devices: each team has a full copy elsewhere",
+    needsMoreThanKeeper
+      ? "the phrase alone would not bring everything back: see the warnings"
+      : 'the phrase alone would not bring everything back: run "account backup DIR" now and then',
   ];
 }
 
+/** Whether each team has a complete copy apart from this device. */
+export function hasCopies({ state, devices, teams, unlistedTeams }: daemon.Account): boolean {
+  if (devices.some(({ hasEverything }) => hasEverything)) return true;
+  const live = [...teams, ...unlistedTeams].filter((team) => team.state !== "ended");
+  const isOnDevice = (team: daemon.AccountTeam): boolean => team.copies.length + team.memberCopies.length > 0;
+  return state === "active" && live.some(isOnDevice) && live.every((team) => team.saved || isOnDevice(team));
+}
+
 function copyText(
-  { state, saved, copies }: daemon.AccountTeam,
+  { state, saved, plain, copies, memberCopies }: daemon.AccountTeam,
   devices: readonly daemon.AccountDevice[],
 ): string {
   if (state === "missing") return "not on this device";
-  if (state === "ended") return "destroyed, or this device was removed";
+  if (state === "ended") return "destroyed, or this device is no longer in it";
   if (saved) return "on a keeper";
-  const holders = devices.filter(({ peer }) => copies.some((each) => equalBytes(each, peer)));
-  if (holders.length > 0) return `also on ${namesOf(holders, devices)}`;
-  return devices.length > 1 ? "not all on a keeper or another device" : "not all on a keeper";
+  const own = devices.filter(({ peer }) => copies.some((each) => equalBytes(each, peer)));
+  const named = memberCopies.slice(0, NAMED_MEMBERS_MAX).map(oneLine);
+  const holders = [namesOf(own, devices), ...named].filter((text) => text !== "").join(", ");
+  const moreCount = memberCopies.length - named.length;
+  if (holders !== "") return `also on ${holders}${moreCount > 0 ? ` and ${moreCount} more` : ""}`;
+  if (plain === true) return "not all on another device";
+  return "not all on a keeper or another device";
 }
 
 function namesOf(some: readonly daemon.AccountDevice[], all: readonly daemon.AccountDevice[]): string {

@@ -3,7 +3,7 @@ import { codeIn, counted, LatticeError, reasonOf } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { shortHex } from "@lattice/model/internal/short-form";
 import type { CommandArguments } from "../commands/command.ts";
-import { explainOldNode } from "../compat/old-node.ts";
+import { UsageError } from "../errors.ts";
 import type { Context } from "../line/context.ts";
 import { offerName } from "../people/offer-name.ts";
 import { assertDeliverable, deliveryOf, noteIfPrinted } from "../people/phrase-delivery.ts";
@@ -13,14 +13,14 @@ import { PAGE_FLAG, pageUrl, showToken } from "../people/show-invite.ts";
 import { oneLine } from "../print/text.ts";
 import { rejectStraySecret } from "../line/pasted-secrets.ts";
 import { isAtTerminal } from "../terminal/at-terminal.ts";
-import { accountLines, hasNamesake, teamLines } from "./account-lines.ts";
+import { accountLines, hasCopies, hasNamesake, teamLines } from "./account-lines.ts";
 import { assertConfirmed } from "./team-steps.ts";
 import { confirmMove, EARLIER_BACKUPS, withMove } from "./with-move.ts";
 import { withPhrase } from "./with-phrase.ts";
 
 export async function showStatus(context: Context): Promise<void> {
   const { client, output, signal } = context;
-  const account = await (await client()).node.getAccount({ refresh: true }, { signal }).catch(explainOldNode);
+  const account = await (await client()).node.getAccount({ refresh: true }, { signal });
   if (account.state !== "none") return show(context, account);
   output.show("Account", account, () => []);
   output.note('this device has no account; "team create", "team join" and "account save" make one');
@@ -29,8 +29,7 @@ export async function showStatus(context: Context): Promise<void> {
 export async function savePhrase(context: Context, args: CommandArguments): Promise<void> {
   const { node } = await context.client();
   const { output, signal } = context;
-  if (wantsPhrase(args))
-    await node.confirmPhrase({ phrase: await readPhrase(context, args) }, { signal }).catch(explainOldNode);
+  if (wantsPhrase(args)) await node.confirmPhrase({ phrase: await readPhrase(context, args) }, { signal });
   else if (!(await takePhraseOff(context, args)))
     throw new LatticeError(
       "failed-precondition",
@@ -47,7 +46,7 @@ export async function savePhrase(context: Context, args: CommandArguments): Prom
 async function takePhraseOff(context: Context, args: CommandArguments): Promise<boolean> {
   const { node } = await context.client();
   const { signal } = context;
-  const { phrase } = await node.showPhrase({}, { signal }).catch(explainOldNode);
+  const { phrase } = await node.showPhrase({}, { signal });
   if (phrase === "") return false;
   const { keepers } = await node.getAccount({}, { signal });
   await deliveryOf(context, args, keepers)(phrase);
@@ -63,8 +62,13 @@ async function takePhraseOff(context: Context, args: CommandArguments): Promise<
 export async function linkDevice(context: Context, args: CommandArguments): Promise<void> {
   const { node } = await context.client();
   const { output, session, signal } = context;
+  if (args.has("no-wait") && session.options.isEmbedded === true && session.options.mode === "one-shot")
+    throw new UsageError(
+      "a link works only while this node runs, and --embedded ends it with the command: leave out --no-wait",
+    );
   const page = args.value(PAGE_FLAG.name);
   const before = page === undefined ? "" : `${pageUrl(page)}#`;
+  await adoptStores(context, args);
   await takePhraseOff(context, args);
   // Scripts give these flags, and may run at a terminal.
   await offerName(context, { mayAsk: !args.has("no-wait") && args.value("save-phrase") === undefined });
@@ -82,17 +86,28 @@ export async function linkDevice(context: Context, args: CommandArguments): Prom
   reportLink(context, linked, "this device finishes that when it next reaches the keepers");
 }
 
+/** A link brings only the teams that the account lists, so a new account begins with those that this device has. */
+async function adoptStores(context: Context, args: CommandArguments): Promise<void> {
+  const { node } = await context.client();
+  const { output, signal } = context;
+  const { state, implicit } = await node.getAccount({}, { signal });
+  if (state !== "none" && implicit !== true) return;
+  const { warnings, warningCodes } = await withPhrase(context, args, (given) =>
+    node.saveAccount(given, { signal }),
+  );
+  // The account's status repeats all other warnings.
+  for (const text of warnings.filter((_, at) => warningCodes[at] === "phrase-added-late")) output.warn(text);
+}
+
 export async function joinAccount(context: Context, args: CommandArguments): Promise<void> {
   rejectStraySecret("account join", args.text("link"));
   const { node } = await context.client();
   const { ask, output, signal } = context;
   if (args.has("bring-teams")) await confirmMove(context, args);
   else if (args.has("yes") || ask === undefined)
-    assertConfirmed(args, "the maker of this link gets all teams that this device creates or joins");
+    assertConfirmed(args, "the maker of this link gets all present and future teams of this device");
   else {
-    const [answer] = await ask([
-      "Have you made this link yourself? Its maker gets all your future teams. [y/N] ",
-    ]);
+    const [answer] = await ask(["Have you made this link yourself? Its maker gets all your teams. [y/N] "]);
     if (!/^y(es)?$/i.test(answer!.trim())) throw new LatticeError("cancelled", "this device has not joined");
   }
   if (args.has("bring-teams") && !wantsPhrase(args))
@@ -154,8 +169,8 @@ export async function recover(context: Context, args: CommandArguments): Promise
 /** The node asks for an address if it lacks the phrase's account. On a device with an account, the phrase is the cause. */
 async function explainOtherPhrase(context: Context, args: CommandArguments, cause: unknown): Promise<never> {
   if (codeIn(reasonOf(cause))?.code !== "keeper-needed" || args.has("bring-teams")) throw cause;
-  const { state } = await (await context.client()).node.getAccount({}, { signal: context.signal });
-  if (state === "none") throw cause;
+  const { state, implicit } = await (await context.client()).node.getAccount({}, { signal: context.signal });
+  if (state === "none" || implicit === true) throw cause;
   const text = `this is not the phrase of this device's account: give that one; for another account of yours, add the address of its keeper or device${state === "active" ? ", and --bring-teams" : ""}`;
   throw new LatticeError("invalid-argument", text, { cause });
 }
@@ -166,12 +181,15 @@ export async function save(context: Context, args: CommandArguments): Promise<vo
   const request = { force: args.has("force"), keeper: args.value("keeper") ?? "" };
   // A repeated command has no phrase to write, so its file may exist.
   if (args.value("save-phrase") !== undefined && !wantsPhrase(args)) {
-    const { phraseSaved } = await node.getAccount({}, { signal }).catch(explainOldNode);
+    const { phraseSaved } = await node.getAccount({}, { signal });
     if (!phraseSaved) assertDeliverable(context, args);
   }
-  const account = await withPhrase(context, args, (given) =>
+  const saved = await withPhrase(context, args, (given) =>
     node.saveAccount({ ...request, ...given }, { signal }),
   );
+  const name = args.value("name");
+  if (name !== undefined) await node.renamePerson({ name }, { signal });
+  const account = { ...saved, name: name ?? saved.name };
   const canShow =
     args.value("save-phrase") !== undefined ||
     (context.ask !== undefined && session.options.console.isTerminal);
@@ -186,12 +204,22 @@ export async function newPhrase(context: Context, args: CommandArguments): Promi
   const { node } = await context.client();
   const { signal } = context;
   assertDeliverable(context, args);
-  const account = await node.renewAccount({ force: args.has("force") }, { signal }).catch(explainOldNode);
+  const old = wantsPhrase(args) && { oldPhrase: await readPhrase(context, args) };
+  const before = await node.getAccount({}, { signal });
+  const account = await node.renewAccount({ force: args.has("force"), ...old }, { signal });
+  if (account.phraseSaved) {
+    show(context, account);
+    return context.output.note("those were the words of an earlier phrase, so your present one stays");
+  }
   await showWithPhrase(context, args, account).catch((error: unknown) => {
     context.output.warn('the new phrase is in use: if you have not got it, run "account phrase"');
     throw error;
   });
   context.output.note(EARLIER_BACKUPS);
+  if (old === false && before.phraseSaved)
+    context.output.note(
+      'the old words still open your earlier account, with its private tables; if you have them, "account new-phrase --phrase" ends them',
+    );
 }
 
 /** Keeps the warnings that only the call has given. */
@@ -214,7 +242,7 @@ async function showWithPhrase(
 export async function deleteAccount(context: Context, args: CommandArguments): Promise<void> {
   const { node } = await context.client();
   const { output, signal } = context;
-  const isEnded = (await node.getAccount({}, { signal }).catch(explainOldNode)).state === "ended";
+  const isEnded = (await node.getAccount({}, { signal })).state === "ended";
   assertConfirmed(
     args,
     isEnded
@@ -252,8 +280,7 @@ function show(context: Context, account: daemon.Account): void {
   const style = { paint: output.paint, isExplained: isAtTerminal(context) };
   output.show("Account", account, () => accountLines(account, style));
   for (const text of account.warnings) output.warn(text);
-  // A user whose other device has everything may have chosen to do without a keeper.
-  const isExplained =
-    account.warnings.length > 0 || account.devices.some(({ hasEverything }) => hasEverything);
+  // A user whose data is on other devices may have chosen to do without a keeper.
+  const isExplained = account.warnings.length > 0 || hasCopies(account);
   if (!isExplained && account.whyUnsaved !== undefined) output.note(oneLine(account.whyUnsaved));
 }

@@ -3,7 +3,6 @@ import { mkdirSync } from "node:fs";
 import { equalBytes, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { oneLine } from "../print/text.ts";
 import { isStrangerTo } from "../session/is-stranger.ts";
@@ -20,10 +19,10 @@ export async function backUpAccount(context: Context, args: CommandArguments): P
   const client = await context.client();
   const { output, signal } = context;
   const directory = args.text("dir");
-  const account = await client.node.getAccount({}, { signal }).catch(explainOldNode);
+  const account = await client.node.getAccount({}, { signal });
   if (account.state === "none")
     throw new LatticeError("failed-precondition", 'this device has no account: run "account save" first');
-  const roots = rootsToSave((await client.store.list({ rootsOnly: true }, { signal })).stores);
+  const roots = rootsToSave((await client.store.list({ rootsOnly: true, inner: true }, { signal })).stores);
   const others = new Set(prepare(directory, { mayReplace: args.has("force") }));
   const missing = account.teams.filter(({ state }) => state === "missing");
   for (const { name } of missing)

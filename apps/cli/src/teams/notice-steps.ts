@@ -2,7 +2,6 @@
 import { LatticeError } from "@lattice/model";
 import { daemon } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import { UsageError } from "../errors.ts";
 import { toJson } from "../fields/json.ts";
 import type { Context } from "../line/context.ts";
@@ -25,9 +24,7 @@ export async function sendNotice(context: Context, args: CommandArguments): Prom
     tag: args.value("tag") ?? "",
   };
   const { store } = await context.client();
-  const reply = await store
-    .notify(request, { signal })
-    .catch((error: unknown) => explainOldNode(error, "notices"));
+  const reply = await store.notify(request, { signal });
   for (const text of reply.warnings) output.warn(text);
   if (reply.id === "")
     throw new LatticeError(
@@ -45,12 +42,8 @@ export async function watchNotices(context: Context, args: CommandArguments): Pr
   const request = { store: storeKey(await context.store()), sinceMs: BigInt(sinceMs) };
   const { store } = await context.client();
   const open = async function* (signal: AbortSignal): AsyncGenerator<string> {
-    try {
-      for await (const notice of store.watchNotices(request, { signal }))
-        yield output.json ? jsonText(toJson(daemon.Notice, notice)) : noticeLine(notice, output.paint);
-    } catch (error) {
-      explainOldNode(error, "notices");
-    }
+    for await (const notice of store.watchNotices(request, { signal }))
+      yield output.json ? jsonText(toJson(daemon.Notice, notice)) : noticeLine(notice, output.paint);
   };
   await context.follow({ label: "store notices", open });
 }

@@ -2,7 +2,6 @@
 import { codeIn, counted, LatticeError, reasonOf } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
-import { assertKeepsAdmitted } from "../compat/keep-admitted.ts";
 import { errorText } from "../errors.ts";
 import type { Context } from "../line/context.ts";
 import { parseMomentMs } from "../line/moment.ts";
@@ -17,7 +16,6 @@ export async function removeDevice(context: Context, args: CommandArguments): Pr
   const since = args.value("since");
   const sinceMs = since === undefined ? 0 : parseMomentMs(since, Date.now());
   const keepAdmitted = args.has("keep-admitted");
-  if (keepAdmitted) await assertKeepsAdmitted(context);
   let request: daemon.RemoveFromAccountRequest = {
     device: args.text("device"),
     keep: [...args.values("keep")],

@@ -3,14 +3,13 @@ import { codeIn, LatticeError, reasonOf } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { verifyExport } from "@lattice/rpc/backup";
 import type { CommandArguments } from "../commands/command.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { readPhrase } from "../people/read-phrase.ts";
 import { storeKey } from "../session/store-key.ts";
 import { InputFile } from "../transfer/input-file.ts";
 import { importOne, importRoots } from "../transfer/signed/import-signed.ts";
 import { listRoots, NewRoots } from "../transfer/signed/new-roots.ts";
-import { adoptAccount, recoverRoot } from "../transfer/signed/phrase-recovery.ts";
+import { adoptAccount, recoverRoots } from "../transfer/signed/phrase-recovery.ts";
 import { idOf, verifyAll, type Verified } from "../transfer/signed/verified-files.ts";
 import { teamLines } from "./account-lines.ts";
 import { accountOfFile, backupFilesIn } from "./backup-files.ts";
@@ -124,10 +123,10 @@ async function accountOfPhrase({ files, phrase }: Restore): Promise<string | und
   return file && accountOf(file);
 }
 
-/** The node replaces an account only while it has no team, and its phrase is not written down. */
+/** The node replaces an account that is implicit, or has neither a team nor a phrase that is written down. */
 async function isAccountInUse({ client, signal }: Context): Promise<boolean> {
-  const { phraseSaved, teams } = await (await client()).node.getAccount({}, { signal }).catch(explainOldNode);
-  return phraseSaved || teams.length > 0;
+  const { phraseSaved, teams, implicit } = await (await client()).node.getAccount({}, { signal });
+  return implicit !== true && (phraseSaved || teams.length > 0);
 }
 
 /** The phrase of the device's own account always opens that account, whatever the backup has. */
@@ -152,7 +151,7 @@ async function enterUnlisted(
     const store = storeKey(root);
     const file = files.find((each) => rootOf(each) === store && accountOf(each) === undefined)?.file;
     if (file === undefined || listed.includes(store)) continue;
-    const entering = recoverRoot(context, { store, phrase }).catch(explainOtherPhrase);
+    const entering = recoverRoots(context, { stores: [store], phrase }).catch(explainOtherPhrase);
     const isEntered = await succeeds(context, root.name || file.name, entering);
     if (!isEntered && root.encrypted === true) readsAll = false;
   }

@@ -1,17 +1,18 @@
 /** Implements the commands for teams. */
 import { LatticeError } from "@lattice/model";
+import { tokenKind } from "@lattice/model/internal/pasted";
 import type { daemon } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
-import { join } from "../commands/join.ts";
 import { readToken } from "../commands/keepers/keeper.ts";
 import { windowField } from "../commands/pruning.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { typeNamed } from "../line/type-named.ts";
+import { wantsPhrase } from "../people/phrase-flags.ts";
 import { oneLine } from "../print/text.ts";
 import { storeHex, storeKey } from "../session/store-key.ts";
 import { isAtTerminal } from "../terminal/at-terminal.ts";
 import { teamLines } from "./account-lines.ts";
+import { join } from "./join.ts";
 import { welcomeToTeam } from "./welcome.ts";
 import { withPhrase } from "./with-phrase.ts";
 
@@ -22,10 +23,10 @@ export async function createTeam(context: Context, args: CommandArguments): Prom
     name: args.text("name"),
     type: await typeNamed(context, args.value("type") ?? ""),
     keeper,
-    ...(await windowField(context, args)),
+    ...windowField(args),
   };
   if (keeper !== "") context.progress("asking the keeper");
-  const store = await (await context.client()).node.createTeam(request, { signal }).catch(explainOldNode);
+  const store = await (await context.client()).node.createTeam(request, { signal });
   showNewTeam(context, store);
   await welcomeToTeam(context, store, "created");
 }
@@ -41,7 +42,7 @@ export async function copyTeam(context: Context, args: CommandArguments): Promis
   const { node } = await context.client();
   const { signal } = context;
   context.progress("copying the team");
-  const store = await node.copyTeam(request, { signal }).catch(explainOldNode);
+  const store = await node.copyTeam(request, { signal });
   showNewTeam(context, store);
   await welcomeToTeam(context, store, "copied");
   context.output.note('you are its only member; invite the others with "peer invite"');
@@ -61,40 +62,29 @@ function showNewTeam(context: Context, store: daemon.Store): void {
 }
 
 export async function joinTeam(context: Context, args: CommandArguments): Promise<void> {
-  const store = await withPhrase(context, args, (given) =>
-    join(context, { token: args.text("invite"), ...given }, "joinTeam"),
-  );
+  const request = { token: args.text("invite"), force: args.has("force") };
+  const store = await withPhrase(context, args, (given) => join(context, { ...request, ...given }));
+  if (tokenKind(request.token) === "link" && wantsPhrase(args))
+    context.output.note(
+      'your other devices are still members: see "peer list", and remove lost ones after a sync',
+    );
   await welcomeToTeam(context, store, "joined");
 }
 
 export async function listTeams({ client, output, signal }: Context): Promise<void> {
-  const account = await (await client()).node.getAccount({ refresh: true }, { signal }).catch(explainOldNode);
+  const account = await (await client()).node.getAccount({ refresh: true }, { signal });
   output.show("Account", account, () => teamLines(account, output.paint));
-  if (account.teams.length === 0)
+  if (account.teams.length + account.unlistedTeams.length === 0)
     output.note('you have no team; use "team create", "team join" or "account recover"');
-  for (const text of account.warnings) output.warn(text);
-}
-
-export async function leaveTeam(context: Context, args: CommandArguments): Promise<void> {
-  const { node } = await context.client();
-  const { signal } = context;
-  const request = { team: args.text("team"), force: args.has("force") };
-  assertConfirmed(args, "all your devices leave the team, and only an admin can let you back in");
-  const reply = await withPhrase(context, args, (given) =>
-    node.leaveTeam({ ...request, ...given }, { signal }),
-  );
-  context.output.show("PartingReply", reply, () => []);
-  for (const text of reply.warnings) context.output.warn(text);
+  // A user who has not asked for an account reads of its phrase only in its status.
+  for (const [at, text] of account.warnings.entries())
+    if (account.implicit !== true || account.warningCodes[at] !== "phrase-unsaved") output.warn(text);
 }
 
 export async function destroyTeam(context: Context, args: CommandArguments): Promise<void> {
   const { client, output, signal } = context;
   assertConfirmed(args, "the team ends for all its members, and cannot be opened again");
-  const reply = await (
-    await client()
-  ).node
-    .destroyTeam({ team: args.text("team") }, { signal })
-    .catch(explainOldNode);
+  const reply = await (await client()).node.destroyTeam({ team: args.text("team") }, { signal });
   output.show("PartingReply", reply, () => []);
   for (const text of reply.warnings) output.warn(text);
   output.note('each member keeps its copy until it runs "store delete"');

@@ -3,7 +3,6 @@
  * terminal may be new, and gets one next step instead of those that every new team has.
  */
 import { equalBytes, reasonOf, say } from "@lattice/model";
-import { shortHex } from "@lattice/model/internal/short-form";
 import type { daemon } from "@lattice/proto";
 import type { Context } from "../line/context.ts";
 import { quoteWord } from "../line/quote.ts";
@@ -53,7 +52,7 @@ async function askForName(context: Context): Promise<void> {
   } catch (error) {
     context.signal.throwIfAborted();
     const why = say(reasonOf(error), COMMAND_WORDING);
-    context.output.note(`you have no name yet (${why}); "person rename NAME" gives you one`);
+    context.output.note(`you have no name yet (${why}); "account rename NAME" gives you one`);
   }
 }
 
@@ -78,8 +77,6 @@ function warningsFor(team: daemon.Store, { teams, warnings }: daemon.Account): s
 function firstStep({ session }: Context, team: daemon.Store, { teams }: daemon.Account): string {
   // The prompt has selected the new team, but a single command must choose among several.
   const mustChoose = session.options.mode === "one-shot" && teams.length > 1;
-  const hasNamesake = teams.filter(({ name }) => name === team.name).length > 1;
-  const selector = hasNamesake ? shortHex(team.id) : quoteWord(oneLine(team.name));
-  const flag = mustChoose ? ` --team ${selector}` : "";
+  const flag = mustChoose ? ` --team ${quoteWord(oneLine(team.name))}` : "";
   return `invite somebody with "peer invite${flag}"`;
 }

@@ -1,6 +1,5 @@
 import { codeIn, LatticeError, reasonOf } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { readText } from "../people/read-phrase.ts";
 import { assertConfirmed } from "./team-steps.ts";
@@ -29,13 +28,12 @@ export async function withMove<Reply>(
   args: CommandArguments,
   call: (fields: MoveFields) => Promise<Reply>,
 ): Promise<Reply> {
-  if (!args.has("bring-teams")) return await call({}).catch(explainOldNode);
+  if (!args.has("bring-teams")) return await call({});
   const path = args.value("old-phrase-file");
   try {
     return await call({ bringTeams: true, ...(path && { oldPhrase: await readText(context, path) }) });
   } catch (error) {
-    if (codeIn(reasonOf(error))?.code !== "old-phrase-needed" || context.ask === undefined)
-      return explainOldNode(error);
+    if (codeIn(reasonOf(error))?.code !== "old-phrase-needed" || context.ask === undefined) throw error;
     context.progress(undefined);
     const [oldPhrase] = await context.ask(["Phrase of the account that this device leaves (not shown): "]);
     if (!oldPhrase?.trim()) throw error;

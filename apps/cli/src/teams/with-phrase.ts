@@ -1,6 +1,5 @@
 import { adviceIn, codeIn, reasonOf } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import type { Context } from "../line/context.ts";
 import { wantsPhrase } from "../people/phrase-flags.ts";
 import { readPhrase } from "../people/read-phrase.ts";
@@ -11,13 +10,18 @@ export async function withPhrase<Reply>(
   args: CommandArguments,
   call: (given: { phrase?: string; withoutPhrase?: boolean }) => Promise<Reply>,
 ): Promise<Reply> {
-  if (args.has("without-phrase")) return await call({ withoutPhrase: true }).catch(explainOldNode);
+  if (args.has("without-phrase")) return await call({ withoutPhrase: true });
   try {
     if (!wantsPhrase(args)) return await call({});
   } catch (error) {
-    if (codeIn(reasonOf(error))?.code !== "phrase-needed") explainOldNode(error);
-    if (adviceIn(reasonOf(error)).some(({ kind }) => kind === "without-phrase"))
+    if (codeIn(reasonOf(error))?.code !== "phrase-needed") throw error;
+    const kinds = adviceIn(reasonOf(error)).map(({ kind }) => kind);
+    if (kinds.includes("without-phrase"))
       context.output.note('if the phrase is lost, add "--without-phrase"');
+    if (kinds.includes("save-account"))
+      context.output.note(
+        'you have a recovery phrase already, and your account needs it once; if it is lost, run "account save --force"',
+      );
   }
-  return await call({ phrase: await readPhrase(context, args) }).catch(explainOldNode);
+  return await call({ phrase: await readPhrase(context, args) });
 }

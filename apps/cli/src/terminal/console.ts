@@ -10,6 +10,8 @@ export interface Console {
   outAndWait(line: string): Promise<boolean>;
   /** Prints a note, warning or error. */
   err(line: string): void;
+  /** Collects the texts of the warnings, so that a node in this process does not repeat them when it closes. */
+  readonly warned?: Set<string>;
   /** Prints bytes unchanged, without a line break. */
   bytes(content: Uint8Array): void;
   /** Shows what the command is waiting for, if this is a terminal. `undefined` removes the text. */

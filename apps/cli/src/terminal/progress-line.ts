@@ -1,6 +1,7 @@
 /**
  * A progress line at the bottom of the terminal. It disappears before other output.
  */
+import { escapeText } from "../print/text.ts";
 import type { World } from "../world.ts";
 
 const COLUMNS_DEFAULT = 80;
@@ -19,7 +20,7 @@ export class ProgressLine {
   draw(text: string): void {
     if (!this.#isShown) return;
     const width = (this.#stream.columns ?? COLUMNS_DEFAULT) - 1;
-    this.#stream.write(ERASE + text.slice(0, width));
+    this.#stream.write(ERASE + escapeText(text).slice(0, width));
     this.#isDrawn = true;
   }
 

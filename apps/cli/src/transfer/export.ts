@@ -7,13 +7,14 @@
  *
  * Each is a stream of parts, so an export need not fit into memory.
  */
-import { existsSync, realpathSync } from "node:fs";
-import { verifyExport } from "@lattice/rpc/backup";
+import { existsSync, realpathSync, statSync } from "node:fs";
+import { readExport, verifyExport } from "@lattice/rpc/backup";
 import { counted, LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
+import { quoteWord } from "../line/quote.ts";
 import { escapeText } from "../print/text.ts";
 import { storeKey } from "../session/store-key.ts";
 import { checkFlags, namedFormat, type Format } from "./format.ts";
@@ -23,7 +24,6 @@ import { StoreCalls } from "./store-calls.ts";
 import { circleTable } from "./tables/circle-table.ts";
 import { Table } from "./tables/table.ts";
 import { tableParts } from "./tables/write-rows.ts";
-import { explainOldNode } from "../compat/old-node.ts";
 import { keyParts } from "./write-entries.ts";
 import { writeOutput } from "./write-output.ts";
 
@@ -45,6 +45,8 @@ interface Export extends Content {
   /** "-" is standard output. */
   readonly path: string;
   readonly format: Format;
+  /** Default: the selected store. */
+  readonly root?: daemon.Store;
 }
 
 export async function exportStore(context: Context, args: CommandArguments): Promise<void> {
@@ -64,7 +66,8 @@ export function exportSigned(
   return writeExport(context, args, {
     path,
     format: "lattice",
-    parts: signedParts(context, args, store),
+    root: store,
+    parts: signedParts(context, args, { root: store, path }),
     noun: "write",
   });
 }
@@ -72,7 +75,7 @@ export function exportSigned(
 async function writeExport(
   context: Context,
   args: CommandArguments,
-  { path, format, parts, noun }: Export,
+  { path, format, parts, noun, root }: Export,
 ): Promise<void> {
   const { output } = context;
   const acceptsIncomplete = args.has("accept-incomplete");
@@ -90,10 +93,7 @@ async function writeExport(
       yield data;
     }
   }
-  // An old node lacks only the method for signed exports, so the error names those whatever the format.
-  await writeOutput(context, { path, mayReplace: args.has("force") }, counting()).catch((error: unknown) =>
-    explainOldNode(error, "signed exports"),
-  );
+  await writeOutput(context, { path, mayReplace: args.has("force") }, counting());
 
   // On standard output, a summary would mix with the data. `writeOutput` has already refused "-" with `--json`.
   const content = counted(total.count, noun);
@@ -107,14 +107,18 @@ async function writeExport(
     });
   else if (path !== "-") output.line(`exported ${content} to ${escapeText(path)}`);
 
-  if (format !== "lattice" && (await context.store()).encrypted === true)
+  const isEncrypted = (root ?? (await context.store())).encrypted === true;
+  if (format !== "lattice" && isEncrypted)
     output.note("the store is encrypted, but this export is not; a signed export (.lattice) is");
+  if (format === "lattice" && !isEncrypted)
+    output.note("the store is not encrypted, so anybody who has this export can read it");
   // The file stays, but the command fails, so that a script does not take it for a complete backup.
   if (missing.length > 0 && !acceptsIncomplete) throw incomplete("the export is written, but incomplete");
 }
 
 async function contentOf(context: Context, args: CommandArguments, format: Format): Promise<Content> {
-  if (format === "lattice") return { parts: signedParts(context, args), noun: "write" };
+  if (format === "lattice")
+    return { parts: signedParts(context, args, { path: args.text("file") }), noun: "write" };
   const calls = await StoreCalls.open(context);
   const named = Table.find(calls, args, args.text("file"));
   const word = args.value("circle");
@@ -152,17 +156,41 @@ function formatOf({ session }: Context, args: CommandArguments): Format {
 async function* signedParts(
   context: Context,
   args: CommandArguments,
-  root?: daemon.Store,
+  { root, path }: { root?: daemon.Store; path: string },
 ): AsyncGenerator<Part> {
   const { output, signal } = context;
   const store = storeKey(root ?? (await context.store()));
   const since = root ? undefined : await earlierHeader(context, args);
+  const replaces = await replacedHeader(context, path);
   // `--accept-ahead` also exports unsent writes that are dated ahead, whose time can then no longer be corrected.
-  const request = { store, acceptAhead: args.has("accept-ahead"), ...(since && { since }) };
-  for await (const part of (await context.client()).store.export(request, { signal })) {
-    for (const text of part.warnings) output.warn(text);
-    context.progress(`store export: ${part.intentionCount} of ${counted(part.totalCount, "write")}`);
-    yield { data: part.data, count: Number(part.intentionCount), missing: part.missing };
+  const request = {
+    store,
+    acceptAhead: args.has("accept-ahead"),
+    ...(since && { since }),
+    ...(replaces && { replaces }),
+  };
+  try {
+    for await (const part of (await context.client()).store.export(request, { signal })) {
+      for (const text of part.warnings) output.warn(text);
+      context.progress(`store export: ${part.intentionCount} of ${counted(part.totalCount, "write")}`);
+      yield { data: part.data, count: Number(part.intentionCount), missing: part.missing };
+    }
+  } catch (cause) {
+    if (replaces === undefined || LatticeError.from(cause).code !== "conflict") throw cause;
+    const text = `${path} has writes that this node lacks, so it stays as it is: restore them first with "store import ${quoteWord(path)}", or choose another place`;
+    throw new LatticeError("conflict", text, { cause });
+  }
+}
+
+/** Returns undefined unless there is an export at `path`. One with a damaged header can restore nothing, so it does not count. */
+async function replacedHeader(context: Context, path: string): Promise<daemon.ExportHeader | undefined> {
+  if (path === "-" || statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
+  await using file = await InputFile.open(context, path);
+  try {
+    return await file.named(readExport(file.chunks("checking"), (reader) => reader.header()));
+  } catch (error) {
+    if (["invalid-argument", "corrupt"].includes(LatticeError.from(error).code)) return undefined;
+    throw error;
   }
 }
 

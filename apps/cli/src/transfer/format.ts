@@ -32,7 +32,6 @@ const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Form
       "prefix",
       "encoding",
       "skip-invalid",
-      "restart",
       "table",
       "circle",
       "new",

@@ -67,8 +67,8 @@ export class KeyValueStore {
   }
 
   /**
-   * Says what each entry would change, and throws if the store would refuse one. An old node, or a store type without
-   * that method, is listed once instead, and refuses an entry only when it writes.
+   * Says what each entry would change, and throws if the store would refuse one. A store type without that
+   * method is listed once instead, and refuses an entry only when it writes.
    */
   async compare(entries: readonly Entry[]): Promise<readonly Comparison[]> {
     const { compare } = this.#methods;

@@ -5,7 +5,6 @@
  */
 import { counted } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
-import { oldImportWarning } from "../compat/old-import.ts";
 import type { Context } from "../line/context.ts";
 import { escapeText } from "../print/text.ts";
 import type { ImportChanges } from "./changes/import-changes.ts";
@@ -38,8 +37,6 @@ export async function importPlain(
 
   const importer: Importer =
     table === undefined ? new EntryImporter(job, new KeyValueStore(calls)) : new RowImporter(job, table);
-  const limits = await oldImportWarning(context, { store: calls.id, hasTables: table !== undefined });
-  if (limits !== undefined) output.warn(limits);
 
   const isDryRun = args.has("dry-run");
   const offerWayBack = async (what: string): Promise<string | undefined> =>

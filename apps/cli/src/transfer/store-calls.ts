@@ -8,7 +8,6 @@ import { LatticeError } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { ImportWrites } from "@lattice/rpc/internal/importing";
 import type { Context } from "../line/context.ts";
-import { dataStore } from "../session/data-store.ts";
 import { storeKey } from "../session/store-key.ts";
 import type { StoreMethod } from "../session/store-methods.ts";
 
@@ -43,9 +42,7 @@ export class StoreCalls {
   }
 
   static async open(context: Context): Promise<StoreCalls> {
-    const selected = await context.store();
-    // The data of a team may be in a child of the selected store.
-    const store = await dataStore(context, selected);
+    const store = await context.store();
     const methods = [...(await context.session.methodsOf(store, context.signal)).values()];
     return new StoreCalls(context, { id: storeKey(store), type: store.type, methods });
   }

@@ -67,7 +67,10 @@ export class ClusterCommands {
   /** The timeout of a client counts real time, so it is long unless the test names one. */
   run(...words: readonly string[]): Promise<Result> {
     const hasNoNeed = words.includes("--timeout") || words.includes("restore");
-    return run(["cluster", ...(hasNoNeed ? words : [...words, "--timeout", "2m"])], { env: this.env });
+    const end = words.includes("--") ? words.indexOf("--") : words.length;
+    return run(["cluster", ...(hasNoNeed ? words : words.toSpliced(end, 0, "--timeout", "2m"))], {
+      env: this.env,
+    });
   }
 
   /** Runs a command that must succeed. */

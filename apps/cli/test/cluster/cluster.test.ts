@@ -10,12 +10,28 @@ import { ClusterCommands, stop } from "./cluster-commands.ts";
 const ID = /^[0-9a-f]+$/;
 
 describe("keys", () => {
+  test("and values are literal after --", async () => {
+    const cluster = await ClusterCommands.ofRunning("n1");
+    for (const text of ["-", "@x", "hex:00", "--help"]) {
+      await cluster.answer("put", "--", text, text);
+      expect(await cluster.answer("get", `text:${text}`)).toBe(text);
+      expect(await cluster.answer("del", "--", text)).toBe("1");
+    }
+    await cluster.answer("put", "hex:6b", "--", "hex:00");
+    expect(await cluster.answer("txn", "--then", "put -- @k -", "--then", "get -- k")).toBe(
+      "then\n  k  hex:00",
+    );
+  });
+
   test("are written, read, compared and deleted", async () => {
     const cluster = await ClusterCommands.ofRunning("n1");
     expect(await cluster.run("put", "color", "red")).toEqual({ code: 0, out: "", err: "" });
     expect(await cluster.run("put", "count", "hex:00ff")).toMatchObject({ code: 0 });
     expect(await cluster.answer("get", "color")).toBe("red");
-    expect(await cluster.answer("get", "count")).toBe("0x00ff");
+    expect(await cluster.answer("get", "count", "--hex")).toBe("00ff");
+    await cluster.run("put", "line", "secret\r");
+    expect((await cluster.run("get", "line")).out).toBe("secret\r\n");
+    await cluster.run("del", "line");
     expect(await cluster.answer("get", "co", "--prefix")).toBe("color  red\ncount  0x00ff");
     expect(
       await cluster.answer("get", "co", "--prefix", "--keys-only", "--sort-by", "mod", "--order", "descend"),

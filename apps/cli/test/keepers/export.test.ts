@@ -16,14 +16,15 @@ test("a signed export has no key, value, name or content, and its identity opens
   const content = "secret-content ".repeat(40_000);
   writeFileSync(file, content);
   const ann = await RealNode.serving("secret-node", { seed: OWNER_SEED });
-  await ann.answer("person create secret-person --phrase");
+  await ann.answer("account save --name secret-person --phrase");
   await ann.answer("store create secret-root --root --encrypt");
   await ann.answer("store create secret-child --window 1h");
   for (const store of ["secret-root", "secret-child"])
     await ann.answer(`put secret-key secret-value --store ${store}`);
   await ann.answer("store erase --yes --store secret-child");
   await ann.answer(`put secret-file @${file}`);
-  await ann.answer(`store export ${backup}`);
+  const exported = await ann.run(`store export ${backup}`);
+  expect([exported.code, exported.err.includes("can read it")]).toEqual([0, false]);
   expect(readFileSync(backup).includes("secret-")).toBe(false);
   expect(await ann.run("store export - --format jsonl")).toMatchObject({
     out: expect.stringContaining("secret-value"),
@@ -56,9 +57,8 @@ test("a saved export stays locked on another node, until the phrase opens it", a
     code: 1,
     err: expect.stringContaining("lacks the key"),
   });
-  await tablet.answer("person recover");
+  await tablet.answer(`store import ${FIXTURE} --phrase`);
   expect(await tablet.answer("get rose --store garden")).toBe("white");
-  await tablet.answer(`store import ${FIXTURE}`);
   expect(await tablet.answer("get tulip --store beds")).toBe("red");
   await tablet.answer("put rose red");
   await tablet.answer("put tulip yellow --store beds");

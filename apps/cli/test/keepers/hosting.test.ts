@@ -58,9 +58,14 @@ test("a keeper runs in its own directory until a signal, and its tokens have the
     expect((await run(["keeper", "--data", ann.runtime.dataDirectory, ...LOCAL])).err).toMatch(
       /its own: choose another directory with --data\n$/,
     );
-    expect((await operator("keeper teams")).out).toMatch(/^TEAM .*\n[0-9a-f]{8} +acme +1 .* now\n$/);
+    // The guest is the account that has come with the root.
+    const teams = (await operator("keeper teams")).out.replace(/^.*\(guest\)\n/m, "");
+    expect(teams).toMatch(/^TEAM .*\n[0-9a-f]{8} +acme +1 .* now\n$/);
     expect(JSON.parse((await operator("keeper teams --json")).out)).toMatchObject({
-      teams: [{ account: "acme", open: true }],
+      teams: [
+        { account: "acme", open: true },
+        { account: "acme", open: true },
+      ],
     });
   } finally {
     keeper.signal("SIGTERM");
@@ -135,13 +140,13 @@ test("an operator changes, checks and backs up a keeper while it runs", async ()
     );
     expect(await reachKeeper(env.LATTICE_KEEPER_DATA).accounts("other")).toEqual([]);
     expect((await operator("limit acme --quota 2G")).out).toContain("of 2.0 GiB");
-    expect((await operator("limit acne --teams 2")).err).toContain('no team belongs to the account "acne"');
+    expect((await operator("limit acne --teams 2")).err).toContain('no team belongs to the customer "acne"');
     expect(JSON.parse((await operator("suspend acme --json")).out)).toMatchObject({
       accounts: [{ suspended: true }],
     });
     const file = join(temporaryDirectory(), "photo");
     writeFileSync(file, Buffer.alloc(2 << 20));
-    expect((await ann.run(`put photo @${file} --wait keeper`)).err).toContain("the account is suspended");
+    expect((await ann.run(`put photo @${file} --wait keeper`)).err).toContain("the customer is suspended");
     await operator("resume acme");
     await until(() => ann.answer("store wait keeper"));
     expect((await operator("verify")).out).toBe("ok\n");
@@ -154,7 +159,7 @@ test("an operator changes, checks and backs up a keeper while it runs", async ()
     });
     expect((await operator(`revoke ${token}`)).out).toBe("revoked a token of acme; its teams stay\n");
     expect((await operator("delete acme")).err).toContain("--yes continues");
-    expect((await operator("delete acme --yes")).out).toMatch(/^deleted team \w{8}\n$/);
+    expect((await operator("delete acme --yes")).out).toMatch(/^(deleted team \w{8}\n){2}$/);
     expect((await ann.run(`keeper add ${token}`)).err).toContain("its operator has deleted this team");
     expect(globSync([`${backup}/**/team.json`, `${env.LATTICE_KEEPER_DATA}/**/team.json`])).toEqual([]);
   } finally {

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { createServer } from "node:http";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { run, temporaryDirectory } from "../harness.ts";
 
@@ -15,7 +15,7 @@ async function operate(line: string, answers: Record<string, object>) {
   const directory = temporaryDirectory();
   mkdirSync(join(directory, "teams"));
   const all: Record<string, object> = { ...ANSWERS, ...answers };
-  const server = createServer(({ url }, response) => response.end(JSON.stringify(all[url!.slice(1)] ?? {})));
+  const server = createServer(({ url }, response) => response.end(JSON.stringify(all[basename(url!)] ?? {})));
   await once(server.listen(join(directory, "keeper.sock")), "listening");
   onTestFinished(() => void server.close());
   return await run(["keeper", ...line.split(" ")], { env: { LATTICE_KEEPER_DATA: directory } });
@@ -32,11 +32,6 @@ test
     });
   },
 );
-
-test.skipIf(IS_WINDOWS)("a keeper of an older release causes no warning", async () => {
-  const { code, err } = await operate("delete acme --yes", { unfinished: { code: "unimplemented" } });
-  expect([code, err]).toEqual([0, ""]);
-});
 
 test.skipIf(IS_WINDOWS)("verify distinguishes an outage from damage", async () => {
   const outage = { team: TEAM, text: "cannot use the bucket", isUnchecked: true };

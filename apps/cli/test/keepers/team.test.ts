@@ -3,8 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
 import { expect, onTestFinished, test } from "vitest";
-import { FakeNode } from "../fake-node.ts";
-import { run, temporaryDirectory } from "../harness.ts";
+import { temporaryDirectory } from "../harness.ts";
 import { RealNode } from "../real-node.ts";
 
 async function keptTeam() {
@@ -90,12 +89,12 @@ test("the history of an encrypted store reads like that of a plain one", async (
       RealNode.serving("phone"),
       RealNode.serving("ben"),
     ]);
-    await ann.answer("person create --phrase");
+    await ann.answer("account save --phrase");
     const id = await ann.answer(`store create draft --root${flag}`);
     await ann.answer("store name team");
     await ann.answer("store create notes");
-    await phone.answer(`join ${await ann.answer("device add")}`);
-    await ben.answer(`join ${await ann.answer("peer invite")}`);
+    await ann.link(phone);
+    await ben.answer(`team join ${await ann.answer("peer invite")}`);
     await Promise.all([phone, ben].map((node) => node.answer("store sync")));
     await ann.answer("peer role ben reader --yes");
     const { changes } = await ann.client.store.activity({ store: id });
@@ -137,14 +136,6 @@ test("a plain store gets a keeper only by way of an encrypted copy", async () =>
   );
 });
 
-test.each(["create", "copy"])("an old node makes no plain store for store %s --encrypt", async (verb) => {
-  const node = new FakeNode();
-  node.create({ name: "notes" });
-  node.isOld = true;
-  expect((await run(["store", verb, "safe", "--encrypt"], { node })).err).toContain("too old for --encrypt");
-  expect(node.stores).toHaveLength(1);
-});
-
 test("the doctor does not call a store ok whose writes a full keeper has refused", async () => {
   const { ann, dataDirectory } = await keptTeam();
   await ann.answer("store create notes --window 1h");
@@ -157,4 +148,24 @@ test("the doctor does not call a store ok whose writes a full keeper has refused
   expect(out).toMatch(/^warning +store notes .*its quota is full/m);
   expect(out).not.toMatch(/^ok +store/m);
   expect((await ann.run("store why --store team")).out).toMatch(/^warning +keeper \w+ .*full quota/m);
+});
+
+test("a sync fails and a single command warns, until a full keeper has room for the writes", async () => {
+  const { ann, dataDirectory } = await keptTeam();
+  const renew = (quotaBytes: number): string =>
+    `keeper add ${keeperToken({ dataDirectory, account: "acme", quotaBytes })}`;
+  await ann.answer("store create notes --window 1h");
+  await ann.answer("store sync --store team");
+  await ann.answer(renew(1));
+  await ann.answer("put k v --store notes");
+  const { code, out, err } = await ann.run("store sync --store team");
+  expect([code, out]).toEqual([1, expect.stringContaining("it has not taken all writes")]);
+  expect(err).toMatch(/^error: not in sync: keeper \w+ takes no more writes, because its quota is full/m);
+
+  await ann.runtime.close();
+  const embedded = "--embedded --listen 127.0.0.1";
+  const put = await ann.run(`${embedded} put k w --store notes`);
+  expect([put.code, put.err.match(/^warning: .*keeper .* its quota is full/gm)?.length]).toEqual([0, 1]);
+  await ann.answer(`${embedded} ${renew(1 << 30)}`);
+  expect(await ann.run(`${embedded} store sync --store team`)).toMatchObject({ code: 0, err: "" });
 });

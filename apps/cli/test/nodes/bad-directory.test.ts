@@ -12,7 +12,7 @@ import {
 
 it("a command says how to start a node if none is running", async () => {
   const node = newNode(IN_PROCESS);
-  for (const command of [["get", "a"], ["store", "list"], ["join", "lattice1"], ["-"]]) {
+  for (const command of [["get", "a"], ["store", "list"], ["team", "join", "lattice1"], ["-"]]) {
     const answer = await node.run(command, "store list\n");
     expectRefusal(answer, "no node is running on", node.dataDirectory, "start one with: lattice --daemon");
   }
@@ -96,14 +96,5 @@ describe("LATTICE_DATA", () => {
       );
     }
     chmodSync(path, 0o700);
-  });
-
-  it("cannot be too long for the path of a socket", async () => {
-    const path = join(temporaryDirectory(), "long".repeat(30));
-    expectRefusal(await newNode({ ...IN_PROCESS, directory: path }).run(["--daemon"]), "the socket path");
-    expectRefusal(
-      await newNode({ ...IN_PROCESS, directory: path }).run(["store", "list"]),
-      "the socket path",
-    );
   });
 });

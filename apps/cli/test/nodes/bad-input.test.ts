@@ -165,12 +165,12 @@ describe("a node with two stores", () => {
     },
     {
       what: "text that is not an invite",
-      words: () => ["join", "let-me-in"],
+      words: () => ["team", "join", "let-me-in"],
       says: ["not an invite", 'start with "lattice1"'],
     },
     {
       what: "an incomplete invite",
-      words: () => ["join", "lattice1biqakkyvy"],
+      words: () => ["team", "join", "lattice1biqakkyvy"],
       says: ["invite is incomplete or damaged", "ask for a new one"],
     },
     {
@@ -221,7 +221,7 @@ describe("an invite", () => {
       const other = token[at] === "a" ? "b" : "a";
       const damaged = token.slice(0, at) + other + token.slice(at + 1);
       expectRefusal(
-        await guest.run(["join", damaged]),
+        await guest.run(["team", "join", damaged]),
         "the invite is incomplete or damaged",
         "copy all of it",
       );
@@ -232,7 +232,7 @@ describe("an invite", () => {
   it("is rejected after it was withdrawn", async () => {
     const { token, invite } = await inviter.json<{ token: string; invite: string }>("peer", "invite");
     await inviter.answer("peer", "uninvite", invite.slice(0, 8));
-    expectRefusal(withoutNotes(await guest.run(["join", token])), "withdrawn", "ask for a new one");
+    expectRefusal(withoutNotes(await guest.run(["team", "join", token])), "withdrawn", "ask for a new one");
   });
 
   it("is rejected if the inviter does not know it", async () => {
@@ -248,7 +248,7 @@ describe("an invite", () => {
     }
     await forgetful.start();
     expectRefusal(
-      withoutNotes(await guest.run(["join", token])),
+      withoutNotes(await guest.run(["team", "join", token])),
       "does not know this invite",
       "ask for a new one",
     );
@@ -259,7 +259,7 @@ describe("an invite", () => {
     const early = await startNode(IN_PROCESS);
     // The same node can use its invite again until it expires.
     const answer = await until(async () => {
-      const joined = await early.run(["join", token]);
+      const joined = await early.run(["team", "join", token]);
       return joined.code !== 0 && joined;
     });
     expectRefusal(withoutNotes(answer), "expired", "ask for a new one");
@@ -267,15 +267,15 @@ describe("an invite", () => {
 
   it("is rejected after another node has used it", async () => {
     const token = await inviter.answer("peer", "invite");
-    await guest.answer("join", token);
+    await guest.answer("team", "join", token);
     const late = await startNode(IN_PROCESS);
     expectRefusal(
-      withoutNotes(await late.run(["join", token])),
+      withoutNotes(await late.run(["team", "join", token])),
       "used by somebody else",
       "ask for a new one",
     );
     expectRefusal(
-      withoutNotes(await inviter.run(["join", token])),
+      withoutNotes(await inviter.run(["team", "join", token])),
       "created the invite itself",
       "another node",
     );

@@ -88,19 +88,6 @@ test("a feed goes on if a checkpoint replaces the store between two pages", asyn
   expect([run.errors.text, new Set(run.output.text.match(/^added +m\d+/gm)).size]).toEqual(["", 500]);
 });
 
-test("says so if the node is too old", async () => {
-  await using node = await RealNode.open();
-  await node.answer("store create main --root --type rows");
-  const { dynamic } = node.client;
-  const describe: typeof dynamic.describe = async (...given) => {
-    const reply = await dynamic.describe(...given);
-    return { ...reply, methods: reply.methods.filter(({ name }) => name !== "Changes") };
-  };
-  expect(await node.refusal("changes messages", { dynamic: { describe } })).toContain(
-    'the running node is too old for "changes"',
-  );
-});
-
 test("an HTTP client follows, and reconnects with the id of its last event or the command's cursor", async () => {
   const node = await chat();
   const token = readFileSync(join(node.runtime.dataDirectory, "lattice.token"), "utf8").trim();

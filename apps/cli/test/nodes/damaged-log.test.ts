@@ -1,7 +1,7 @@
 /**
  * A log is damaged while its node is stopped. The node reports this and repairs the log from a peer.
  */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import {
@@ -42,9 +42,9 @@ function damage(file: string, text: string): void {
 async function writeAll(node: Daemon): Promise<string> {
   const script = keys.map((key) => `put ${key} '${valueOf(key)}'\n`).join("");
   expect(await node.run(["-"], script)).toMatchObject({ code: 0, err: "" });
-  const [store, ...others] = readdirSync(join(node.dataDirectory, "stores"));
-  expect(others).toEqual([]);
-  return store!;
+  const { store } = await node.json<{ store: { id: string } }>("store", "status");
+  // The name of its directory has dashes.
+  return store.id.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
 }
 
 async function startWritten(): Promise<{ node: Daemon; store: string }> {
@@ -136,7 +136,7 @@ it("a missing or empty log is reported and not replaced by a new one", async () 
       expectRefusal(
         await node.run([...command, "--store", store]),
         `${log} is gone`,
-        '"join LINK"',
+        '"team join LINK"',
         '"store import BACKUP"',
       );
     await node.stop();

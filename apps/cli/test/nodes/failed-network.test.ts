@@ -10,7 +10,7 @@ it("warns once, and keeps the command's own result", async () => {
   const ben = await RealNode.serving("ben");
   await ann.client.store.create({ name: "notes" });
   const { token } = await ann.client.store.invite({ store: "notes" });
-  await ben.answer(`join ${token}`);
+  await ben.answer(`team join ${token}`);
   await ben.runtime.close();
   const flags = ["--embedded", "--listen", "127.0.0.1", "--store", "notes"];
   const env = { LATTICE_DATA: ben.runtime.dataDirectory };

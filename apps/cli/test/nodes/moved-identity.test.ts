@@ -41,7 +41,7 @@ it("an identity continues in a new data directory as the same member, with its w
   await moved.start();
   expect(await keyOf(moved)).toBe(key);
   expect(await moved.json("store", "list")).toMatchObject({ stores: [] });
-  await moved.answer("join", await peer.answer("peer", "invite"));
+  await moved.answer("team", "join", await peer.answer("peer", "invite"));
   expect(await moved.answer("get", "before")).toBe("1");
   await moved.answer("put", "after", "2");
   await expectSame(moved, peer);
@@ -74,7 +74,7 @@ it("a node says so if the old one with its identity still writes", async () => {
   const [ann, ben] = await startPair(IN_PROCESS);
   await ann.stop();
   const clone = await withIdentityOf(ann);
-  await clone.answer("join", await ben.answer("peer", "link"));
+  await clone.answer("team", "join", await ben.answer("peer", "link"));
   await clone.answer("put", "a", "1");
   await expectSame(clone, ben);
   expect(await clone.answer("node", "status")).not.toContain("identity");

@@ -39,7 +39,7 @@ const leaving = (role: string): Case => ({
   annJoinsAs: role,
   act: async (ann) => {
     if (role === "writer") await ann.deep.answer("put last 1");
-    await ann.answer("store leave --yes");
+    await ann.answer("team leave --this-device --yes");
   },
   check: async ({ ann, ben, cara }) => {
     for (const member of [ben, cara]) {
@@ -149,10 +149,9 @@ const CASES: readonly Case[] = [
 ];
 
 const REFUSED: readonly (readonly [line: string, says: string | RegExp])[] = [
-  ["peer revoke ben", /newer Lattice.*cannot be undone.*--yes/],
   ["peer role ben reader --since 1h", "of ben will have no effect"],
   ["peer revoke benn --yes", 'did you mean "ben"?'],
-  ["peer revoke ann --yes", "store leave"],
+  ["peer revoke ann --yes", "team leave --this-device"],
   ["peer revoke ben --yes --since yesterday", "is not a time"],
   ["peer revoke ben --yes --since 2999-01-01", "in the future"],
   ["peer revoke ben --yes --wait nobody", "nothing written"],
@@ -160,7 +159,7 @@ const REFUSED: readonly (readonly [line: string, says: string | RegExp])[] = [
   ["peer role ben boss", 'no role "boss"'],
   ["peer role ann reader", "only owner"],
   ["peer readmit ben", "a member already"],
-  ["store leave --yes", "only owner"],
+  ["team leave --this-device --yes", "only owner"],
   ["store destroy", /"removal" and 2 stores below it.*cannot be undone/],
   ["store destroy nothing --yes", "no store"],
   ["store delete --yes --force", "in use"],
@@ -192,7 +191,7 @@ describe.each(["ben", "cara"] as const)("while %s is offline", (offline) => {
       "store destroy --yes",
     ])
       expectRefusal(await writer.run(line), "a writer cannot");
-    expectRefusal(await ann.deep.run("store leave --yes"), "leave the root");
+    expectRefusal(await ann.deep.run("team leave --this-device --yes"), "leave the root");
     expectRefusal(await ann.deep.run("store delete --yes --force"), "in use");
     expect(await ann.answer("store history --limit 1")).toBe(before);
   });

@@ -90,12 +90,7 @@ it.each(["account restore", "store import"])(
 it("adopts an account that the node has entered like any other store", async () => {
   const { laptop, phrase } = await household();
   const next = await started("next");
-  await next.answer(
-    "person",
-    "recover",
-    await laptop.answer("--store", "my-account", "peer", "link"),
-    ...phrase,
-  );
+  await next.answer("team", "join", await laptop.answer("--store", "my-account", "peer", "link"), ...phrase);
   await next.answer("account", "recover", ...phrase);
   await expectAll(next);
 });
@@ -149,7 +144,10 @@ it("fails for an encrypted store that the phrase cannot open, until the account 
   const laptop = await started("laptop");
   const paper = join(temporaryDirectory(), "paper");
   const backUp = ["account", "backup", temporaryDirectory(), "--force"];
-  await laptop.answer("store", "create", "diary", "--encrypt");
+  // A program's root comes without an account, and so before the phrase.
+  const client = await laptop.connect();
+  await client.store.create({ name: "diary", encrypt: true });
+  await client.close();
   await laptop.answer("put", "mood", "fine", "--store", "diary");
   await laptop.answer("store", "create", "scratch");
   await laptop.answer("account", "phrase", "--save-phrase", paper);
@@ -166,21 +164,21 @@ it("fails for an encrypted store that the phrase cannot open, until the account 
   expect(await next.answer("get", "mood", "--store", "diary")).toBe("fine");
 });
 
-it("backs up a plain store that the phrase does not cover, because a restore can read it", async () => {
+it("backs up a plain store that was joined before the phrase, and restores it", async () => {
   const ben = await started("ben");
   const laptop = await started("laptop");
   const paper = join(temporaryDirectory(), "paper");
   const backup = temporaryDirectory();
   await ben.answer("store", "create", "board");
   await ben.answer("put", "topic", "roof");
-  await laptop.answer("join", await ben.answer("peer", "invite"));
+  await laptop.joinWithoutAccount(await ben.answer("peer", "invite"));
   await laptop.answer("account", "phrase", "--save-phrase", paper);
-  expect((await laptop.run(["account", "save"])).err).toContain("does not cover");
+  await laptop.answer("account", "save");
   await laptop.answer("account", "backup", backup);
   await Promise.all([laptop.stop(), ben.stop()]);
   const next = await started("next");
   const { err } = await next.run(["account", "restore", backup, "--phrase-file", paper]);
-  expect(err).toContain("it can only read the store");
+  expect(err).not.toContain("it can only read the store");
   expect(await next.answer("get", "topic", "--store", "board")).toBe("roof");
 });
 
@@ -218,7 +216,8 @@ it("restores after a new phrase, and says what remains of the older device", asy
   const next = await started("next");
   const { code, err } = await next.run(["account", "restore", backup, "--phrase-file", paper]);
   expect([code, err]).toEqual([0, expect.not.stringContaining("warning")]);
-  expect(await next.answer("store", "list")).not.toContain(/account-(\w{8})/.exec(files[0]!)![1]);
+  const former = /account-(\w{8})/.exec(files[0]!)![1]!;
+  expect((await next.run(["store", "status", "--store", former])).err).toContain("there is no store");
   await expectAll(next, "app-tables");
   const removal = await next.run(["account", "remove-device", "laptop", "--phrase-file", paper]);
   expect(removal.err).toContain("out of the account, but stays listed in 2 teams");

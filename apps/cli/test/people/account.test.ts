@@ -1,5 +1,5 @@
 /** The commands for teams and the account, beyond the stories in docs/use. */
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
@@ -41,7 +41,9 @@ it("knows a team and its data by one name and one id", async () => {
   expect(await ann.answer("store", "export", "-", "--format", "jsonl", "--team", "flat")).toContain("900");
   expect(await ann.answer("peer", "invite", "--team", "flat")).toMatch(/^lattice2/);
   await ann.answer("--team", "flat", "store", "erase", "rent", "--yes");
-  expect(await ann.answer("team", "list")).toMatch(/flat .* owner +not all on a keeper\nshop /);
+  expect(await ann.answer("team", "list")).toMatch(
+    /flat .* owner +not all on a keeper or another device\nshop /,
+  );
   expect((await ann.run(["--team", "flat", "team", "destroy", "--yes"])).err).toContain("TEAM");
   await ann.answer("--team", "flat", "team", "destroy", "shop", "--yes");
   expect(await ann.answer("team", "list")).toMatch(/COPY\nflat [^\n]*$/);
@@ -58,35 +60,13 @@ it("shows the keeper's address beside the phrase and in the status, and recovers
   expect(await next.answer("account", "recover", address, "--phrase-file", paper)).toContain("flat");
 });
 
-it("points to a team's data where a command leaves it out", async () => {
+it("shows a team as one store", async () => {
   const ann = await started("ann");
   await ann.answer("team", "create", "flat");
   await ann.answer("put", "rent", "900");
-  const { out, err } = await ann.run(["store", "history"]);
-  expect(out).not.toContain("rent");
-  expect(await ann.answer("store", "history", "--store", /--store (\S+)/.exec(err)![1]!)).toContain("rent");
-  const warning = async (pattern: string) => (await ann.run(["store", "sync-children", pattern])).err;
-  expect(await warning("photos-*")).toContain(`the team's own data is in "team-data"`);
-  expect(await warning("team-data,photos-*")).not.toContain("own data");
-});
-
-it("points to the child in which a page's team has its data", async () => {
-  const ann = await started("ann");
-  const id = (await ann.run(["store", "create", "acme", "--root", "--encrypt"])).out.trim();
-  const notes = async (...words: string[]) => (await ann.run(words)).err.match(/\S+\/data$/gm) ?? [];
-  expect(await notes("put", "rent", "1")).toEqual([]);
-  await ann.answer("store", "create", "data", "--window", "30d");
-  const path = `${id.slice(0, 8)}/data`;
-  expect(await notes("put", "rent", "900", "--store", path)).toEqual([]);
-  expect(await notes("put", "rent", "2")).toEqual([path]);
-  expect(await notes("get", "missing", "--team", "acme")).toEqual([path]);
-  expect(await notes("store", "export", "-", "--format", "jsonl")).toEqual([path]);
-  expect(await notes("peer", "list")).toEqual([]);
-  expect(await notes("get", "rent", "--store", id)).toEqual([]);
-  expect(await ann.answer("get", "rent", "--store", "acme")).toBe("2");
-  expect(await ann.answer("get", "rent", "--store", "acme/data")).toBe("900");
-  const input = `store use ${path}\ncount\nstore use acme\nput a 1\nput b 2\n`;
-  expect((await ann.run(["-"], input)).err.match(/pass --store/g)).toHaveLength(1);
+  expect(await ann.answer("store", "list")).toMatch(/^\* \w{8} +flat +core:kvstore +encrypted$/);
+  expect(await ann.answer("store", "history")).toContain("rent");
+  expect(await ann.answer("store", "sync-children", "photos-*")).toBe("fetches: photos-*");
 });
 
 it.each([
@@ -113,9 +93,23 @@ it("names the right command for a secret that is given to another", async () => 
   expect(await said("peer", "connect", invite)).toContain('use "team join"');
   expect(await said("peer", "connect", link)).toContain('use "account join"');
   expect(await said("peer", "connect", await newToken())).toContain('use "keeper add"');
-  expect(await said("join", invite)).toContain('"account save" adds the team');
-  await ben.answer("account", "save");
+  await ben.answer("team", "join", invite);
   expect(await ben.answer("team", "list")).toMatch(/flat .* writer/);
+});
+
+it("makes no link on a node that ends with the command", async () => {
+  const ann = await started("ann");
+  await ann.answer("team", "create", "flat");
+  await ann.stop();
+  const { code, out, err } = await ann.run([
+    "--embedded",
+    "--listen",
+    "127.0.0.1",
+    "account",
+    "link",
+    "--no-wait",
+  ]);
+  expect([code, out, err]).toEqual([2, "", expect.stringContaining("leave out --no-wait")]);
 });
 
 it("takes the commands in another order, and confirms what cannot be undone", async () => {
@@ -126,7 +120,7 @@ it("takes the commands in another order, and confirms what cannot be undone", as
   expect((await laptop.run(["account", "link"])).err).toContain("use --save-phrase FILE");
   const link = await laptop.answer("account", "link", "--save-phrase", file, "--no-wait");
   expect((await phone.run(["account", "join", link])).err).toContain(
-    "gets all teams that this device creates or joins: add --yes",
+    "gets all present and future teams of this device: add --yes",
   );
   expect((await phone.run(["team", "join", link])).err).toContain('use "account join"');
   await phone.answer("account", "join", link, "--yes");
@@ -156,17 +150,20 @@ it("removes a stolen device, and says what that does in each team", async () => 
   await phone.answer("put", "rent", "1", "--wait", "keeper");
   const { out, err } = await laptop.run(["account", "remove-device", "phone", "--since", "2h", "--yes"]);
   expect(out).toMatch(
-    /^account: phone removed\nflat: phone: owner -> not a member\n +since [^]* team-data: 1 cut\n +any others are cut\n$/,
+    /^account: phone removed\nflat: phone: owner -> not a member\n +since [^]* the team's data: 1 cut\n +any others are cut\n$/,
   );
   expect(err).toBe("");
 });
 
-it("tells a user of the released commands that a recovery needs a link, until the account is saved", async () => {
+it("says that the recovery of a store outside the account needs a link, until the account is saved", async () => {
   const ann = await started("ann");
   const token = await newToken();
   const file = join(temporaryDirectory(), "phrase");
-  await ann.answer("person", "create", "--save-phrase", file);
-  await ann.answer("store", "create", "notes", "--root", "--encrypt");
+  writeFileSync(file, PHRASE);
+  const client = await ann.connect();
+  await client.node.createPerson({ phrase: PHRASE, name: "", force: false });
+  await client.store.create({ name: "notes", encrypt: true });
+  await client.close();
   const reminder =
     /a recovery needs a link besides the phrase: run "peer link" and keep it, or run "account save"/;
   expect((await ann.run(["keeper", "add", token])).err).toMatch(reminder);

@@ -47,6 +47,21 @@ async function refusal(machine: Machine, ...words: string[]): Promise<string> {
   return err;
 }
 
+it("takes the files of an account one by one, and marks a team as locked until the phrase opens it", async () => {
+  const ann = await owner("ann", "flat");
+  await ann.machine.stop();
+  const next = await started("next");
+  const lockedCount = async (): Promise<number> =>
+    (await next.answer("store", "list", "--json")).split('"locked"').length - 1;
+  await next.answer("store", "import", ann.accountFile, ...ann.phrase);
+  expect(await next.answer("account", "status")).toContain("flat");
+  await next.answer("store", "import", ann.teamFile);
+  expect(await lockedCount()).toBeGreaterThan(0);
+  await next.answer("store", "import", ann.teamFile, ...ann.phrase);
+  expect(await lockedCount()).toBe(0);
+  expect(await next.answer("get", "owner", "--store", "flat")).toBe("ann");
+});
+
 it("refuses the backup of another account, and leaves the device as it was", async () => {
   const ann = await owner("ann", "flat");
   await ann.machine.stop();
@@ -117,7 +132,8 @@ it("restores the teams of its own account from a backup without that account", a
   const { machine, phrase, backup, accountFile } = await owner("ann", "flat");
   const newer = await savePhrase(machine, "new-phrase");
   expect(await machine.answer("account", "restore", backup, ...newer)).toContain("flat");
-  expect(await machine.answer("store", "list")).not.toContain(/account-(\w{8})/.exec(accountFile)![1]);
+  const former = /account-(\w{8})/.exec(accountFile)![1]!;
+  expect((await machine.run(["store", "status", "--store", former])).err).toContain("there is no store");
   expect(await refusal(machine, "account", "restore", backup, ...phrase)).toContain("give that one");
   rmSync(accountFile);
   await machine.answer("account", "restore", backup, ...newer);
@@ -165,7 +181,8 @@ it("fails a restore that leaves a store locked, and leads to the phrase that ope
   const { code, err } = await next.run(["account", "restore", backup, ...newer]);
   expect([code, err]).toEqual([1, expect.stringMatching(/team-.* this phrase is not in .* earlier phrase/)]);
   expect(err).not.toContain("its port");
-  expect(await next.answer("store", "list")).toMatch(/^[^\n]*my-account[^\n]*$/);
+  expect(await next.answer("store", "list")).toBe("");
+  await next.answer("store", "status", "--store", "my-account");
 
   await next.answer("store", "import", teamFile, ...phrase);
   expect(await next.answer("get", "owner")).toBe("ann");

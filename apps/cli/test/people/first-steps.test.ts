@@ -37,8 +37,8 @@ it("says what the first team is, asks for a name once, and names one next step",
   expect(joined).not.toMatch(ID);
   await until(async () => expect(await laptop.answer("peer list")).toMatch(/Ann[^]*Ben|Ben[^]*Ann/));
 
-  for (const flags of ["", " --type rows"]) {
-    const screen = await laptop.answer(`team create shop${flags}`, TERMINAL);
+  for (const words of ["shop", "stock --type rows"]) {
+    const screen = await laptop.answer(`team create ${words}`, TERMINAL);
     await laptop.answer(/next, invite somebody with "(.*)"/.exec(screen)![1]!);
   }
 });
@@ -52,7 +52,7 @@ it.each([
   await output.until((text) => text.includes("Your name"));
   input.write(keys);
   expect(await exit).toBe(0);
-  expect(output.text).toMatch(/"person rename NAME"[^]*next, invite somebody/);
+  expect(output.text).toMatch(/"account rename NAME"[^]*next, invite somebody/);
 });
 
 it("gives a script the id and the warnings, and asks it nothing", async () => {
@@ -76,16 +76,15 @@ it("gives one verdict on an account that is on two devices", async () => {
   );
   await desktop.answer(`account join ${link} --yes`);
   await until(async () =>
-    expect(await laptop.answer("account status")).toMatch(/saved +no: not on a keeper\ncopies +everything/),
+    expect(await laptop.answer("account status")).toMatch(/saved +on your devices: everything/),
   );
   const screen = await laptop.answer("account status", TERMINAL);
   expect(screen).toMatch(/saved +on your devices: everything is also on desktop\n.*"account backup DIR"/);
   expect(screen).not.toContain("copies");
 
-  await laptop.answer("store create scratch --root");
-  expect(await laptop.answer("account status")).toMatch(/saved +no: see the warnings\n/);
+  await laptop.client.store.create({ name: "scratch" });
   const withUnlisted = await laptop.answer("account status", TERMINAL);
-  expect(withUnlisted).toMatch(/saved +no: see the warnings\n[^]*scratch: it is not in the account/);
+  expect(withUnlisted).toMatch(/saved +no: if you lose this device[^]*scratch: it is not in the account/);
   expect(withUnlisted).not.toMatch(/everything|account backup/);
 });
 

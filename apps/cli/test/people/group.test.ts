@@ -13,31 +13,35 @@ async function group(): Promise<[RealNode, RealNode, RealNode]> {
   const invite = await ann.run("peer invite --uses 3");
   expect(invite.err).toContain("it admits 3 people");
   for (const each of [ben, cara]) {
-    await each.answer(`join https://example.org/app#${invite.out.trim()}`);
+    await each.answer(`team join https://example.org/app#${invite.out.trim()}`);
     await each.answer(`put ${each === ben ? "ben" : "cara"} 1 --wait ann`);
   }
   return [ann, ben, cara];
 }
 
-test("a group joins with the link of an app, and a member adds a phrase, replaces it and leaves", async () => {
+async function phrasesOf({ client }: RealNode, person: string): Promise<number> {
+  const { phrases } = await client.store.listPeers({ store: "team" });
+  return phrases?.phrases.filter(({ name }) => name === person).length ?? 0;
+}
+
+test("a group joins with the link of an app, and a member replaces their phrase and leaves", async () => {
   const [ann, ben] = await group();
   expect(await ann.answer("peer invites")).toContain("open (2 of 3 have joined)");
-  await ben.answer("person create ben --phrase");
-  expect(await ben.answer("device list")).toMatch(/\(a recovery phrase\)$/);
-  const replaced = await ben.run(
-    `person replace-phrase --save-phrase ${join(temporaryDirectory(), "words")}`,
-  );
-  expect([replaced.code, replaced.err.includes("warning")]).toEqual([0, false]);
+  const first = join(temporaryDirectory(), "words");
+  const second = join(temporaryDirectory(), "words");
+  await ben.answer(`account phrase --save-phrase ${first}`);
+  await ben.answer(`account new-phrase --phrase-file ${first} --save-phrase ${second}`);
   await ben.answer("store wait ann");
   const link = await ann.answer("peer link");
-  expect(await (await RealNode.serving("spy")).refusal(`person recover ${link}`)).toContain(
+  expect(await (await RealNode.serving("spy")).refusal(`team join ${link} --phrase-file ${first}`)).toContain(
     "no present member",
   );
-  expect(await ann.answer("peer list")).toMatch(/recovery phrases:\n\w+ +ben +writer [^\n]*$/);
-  await ben.answer("store leave --person --yes");
-  await until(async () =>
-    expect(await ann.answer("peer list")).toMatch(/^(?![^]*recovery phrases)[^]*former members:[^]*ben/),
-  );
+  expect(await phrasesOf(ann, "ben")).toBe(1);
+  await ben.answer(`team leave team --yes --phrase-file ${second}`);
+  await until(async () => {
+    expect(await ann.answer("peer list")).toMatch(/former members:[^]*ben/);
+    expect(await phrasesOf(ann, "ben")).toBe(0);
+  });
 });
 
 test("a copy of a root says how to tell its members, who then write no more to the original", async () => {

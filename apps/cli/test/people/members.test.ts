@@ -10,17 +10,25 @@ import { PHRASE, RealNode } from "../real-node.ts";
 /** The identity of the reader in exports/people.lattice. */
 const SERVER_SEED = new Uint8Array(32).fill(7);
 
-/** Ann owns the store with a laptop and a phone, and Ben is a writer. */
+const AFTER_LAPTOP =
+  /phone .*\n.* tablet +owner [^]*recovery phrases:[^]*former members:[^]*laptop.* removed/;
+
+/** Adds a device to the team alone, as a program can. The device is then in no account. */
+async function addDevice(member: RealNode, device: RealNode): Promise<void> {
+  await device.answer(`team join ${(await member.client.store.addDevice({ store: "team" })).token}`);
+}
+
+/** Ann owns the store with a laptop and a phone, and Ben is a writer without a phrase. */
 async function openTeam(): Promise<Record<"laptop" | "phone" | "ben", RealNode>> {
   const [laptop, phone, ben] = await Promise.all([
     RealNode.serving("laptop"),
     RealNode.serving("phone"),
     RealNode.serving("ben"),
   ]);
-  await laptop.answer("person create ann --phrase");
+  await laptop.answer("account save --name ann --phrase");
   await laptop.answer("store create team");
-  await ben.answer(`join ${await laptop.answer("peer invite")}`);
-  await phone.answer(`join ${await laptop.answer("device add")}`);
+  await ben.joinWithoutAccount(await laptop.answer("peer invite"));
+  await addDevice(laptop, phone);
   for (const node of [phone, ben, laptop]) await node.answer("store sync");
   return { laptop, phone, ben };
 }
@@ -36,34 +44,34 @@ test("lists show devices below their person, and completion offers people or own
     "ann\towner",
     "ben\twriter",
   ]);
-  expect(await phone.answer("__complete fish device remove ")).toBe("laptop\towner");
-  await laptop.answer("person rename anna");
+  expect(await phone.answer("__complete fish account remove-device ")).toBe("laptop\towner");
+  await laptop.answer("account rename anna");
   expect(await laptop.answer("peer list")).toContain("anna, 2 devices");
 });
 
 test("an older device needs the phrase to be removed, and --keep spares one that it has added", async () => {
   const { laptop, phone } = await openTeam();
   const tablet = await RealNode.serving("tablet");
-  await tablet.answer(`join ${await laptop.answer("device add")}`);
+  await addDevice(laptop, tablet);
   for (const node of [tablet, phone]) await node.answer("store sync");
-  expect(await phone.refusal("device remove laptop --yes")).toContain('add "--phrase"');
+  expect(await phone.refusal("peer revoke laptop --yes")).toContain('add "--phrase"');
   const mistyped = PHRASE.replace("sausage", "sausge");
   expect(
-    await phone.refusal("device remove laptop --yes --phrase", { env: { LATTICE_PHRASE: mistyped } }),
+    await phone.refusal("peer revoke laptop --yes --phrase", { env: { LATTICE_PHRASE: mistyped } }),
   ).toContain('"sausage"');
-  expect(await phone.answer("device remove laptop --phrase --dry-run")).toMatch(/^devices .*\n +ann \(/m);
-  expect(await phone.refusal("device remove laptop --phrase")).toContain("ann (tablet) will be removed too");
-  await phone.answer("device remove laptop --phrase --keep tablet");
-  expect(await phone.answer("device list")).toMatch(
-    /phone .*\n.* tablet +owner .*\n.*phrase\)\n.* laptop .*\(removed\)$/,
-  );
+  expect(await phone.answer("peer revoke laptop --phrase --dry-run")).toMatch(/^devices .*\n +ann \(/m);
+  expect(await phone.refusal("peer revoke laptop --phrase")).toContain("ann (tablet) will be removed too");
+  await phone.answer("peer revoke laptop --phrase --keep tablet");
+  expect(await phone.answer("peer list")).toMatch(AFTER_LAPTOP);
 });
 
 test("a name means a person or a device, and never the other by accident", async () => {
   const { laptop } = await openTeam();
-  expect(await laptop.refusal("device remove ben --yes")).toContain('no such device; did you mean "ben (');
-  expect(await laptop.refusal("peer revoke ben (ben) --yes")).toContain('is one device: name "ben"');
-  await laptop.answer("device remove ben (ben) --yes");
+  expect(await laptop.refusal("peer revoke --device ben --yes")).toContain(
+    'no such device; did you mean "ben (',
+  );
+  expect(await laptop.refusal("peer role ben (ben) reader")).toContain('is one device: name "ben"');
+  await laptop.answer("peer revoke ben (ben) --yes");
   expect(await laptop.answer("peer readmit ben (ben)")).toContain("-> writer");
 });
 
@@ -82,21 +90,20 @@ test("a hand-over needs --yes and the phrase, and lets the new owner remove the 
   );
 });
 
-test("a phrase does not cover an older store, and the doctor names its owner", async () => {
+test("the doctor names an owner without a phrase, and a new phrase covers its store", async () => {
   const node = await RealNode.serving("laptop");
-  await node.answer("store create old");
-  await node.answer("store upgrade --level 1");
-  await (await RealNode.serving("ben")).answer(`join ${await node.answer("peer invite")}`);
+  // A program's store has no phrase.
+  await node.client.store.create({ name: "old" });
+  await (await RealNode.serving("ben")).answer(`team join ${await node.answer("peer invite")}`);
   expect((await node.run("node doctor")).out).toMatch(
-    /store old .*only owner.*\n.*no recovery phrase.*"device add"/,
+    /store old .*only owner.*\n.*no recovery phrase.*"account link"/,
   );
   const file = join(temporaryDirectory(), "words");
-  expect((await node.run(`person create ann --save-phrase ${file}`)).err).toMatch(/warning: .*: old\n/);
+  expect((await node.run(`account save --name ann --save-phrase ${file}`)).err).toContain(
+    "in old, the phrase can remove only",
+  );
   expect(readFileSync(file, "utf8").split(" ")).toHaveLength(12);
-  expect(await node.answer("node status")).toContain("does not cover old");
-  expect(await node.refusal(`person create --save-phrase ${file}2`)).toContain("--force");
-  expect(await node.refusal("person create --phrase")).toContain("--force");
-  await node.answer("person create --phrase --force");
+  expect(await node.answer("node status")).toMatch(/ann, with a recovery phrase$/m);
 });
 
 test("the doctor says that a first owner without a phrase cannot remove her oldest device", async () => {
@@ -106,29 +113,29 @@ test("the doctor says that a first owner without a phrase cannot remove her olde
     RealNode.serving("next"),
   ]);
   const doctor = async (node: RealNode): Promise<string> => (await node.run("node doctor")).out;
-  await laptop.answer("store create team");
-  await phone.answer(`join ${await laptop.answer("device add")}`);
+  await laptop.client.store.create({ name: "team" });
+  await addDevice(laptop, phone);
   expect(await doctor(phone)).toMatch(
-    /store team +laptop is the oldest device of a first owner without a recovery phrase.*\n.*"person create".*"peer hand-over/,
+    /store team +laptop is the oldest device of a first owner without a recovery phrase.*\n.*"account save".*"peer hand-over/,
   );
   await laptop.answer("store wait all");
   await until(async () => expect((await laptop.client.node.attention({})).inSync).toBe(true));
-  await next.answer("person create ann --phrase");
-  await next.answer(`join ${await laptop.answer("peer invite")}`);
+  await next.answer("account save --name ann --phrase");
+  await next.answer(`team join ${await laptop.answer("peer invite")}`);
   await laptop.answer("peer role ann owner");
   expect(await doctor(laptop)).toContain("oldest device");
   await laptop.answer("peer hand-over ann --yes --wait ann");
   for (const node of [laptop, next]) expect(await doctor(node)).not.toContain("oldest device");
   const key = toHex(laptop.runtime.node.self).slice(0, 8);
-  expect(await next.answer(`device remove ${key} --yes --force`)).toContain("admin -> not a member");
+  expect(await next.answer(`peer revoke --device ${key} --yes --force`)).toContain("admin -> not a member");
 });
 
 test("the activity list shows each device as removed only once", async () => {
   const { laptop, ben } = await openTeam();
   const removals = async () => (await laptop.answer("store activity")).match(/(?<= removed ).*/g);
-  await (await RealNode.serving("pad")).answer(`join ${await ben.answer("device add")}`);
+  await addDevice(ben, await RealNode.serving("pad"));
   await laptop.answer("store sync");
-  await laptop.answer("device remove ben (pad) --yes --force");
+  await laptop.answer("peer revoke ben (pad) --yes --force");
   await laptop.answer("peer revoke ben --yes --force");
   expect(await removals()).toEqual(["ben", "ben (pad)"]);
   // This also cuts the admission of the pad, and with it the link to Ben.
@@ -136,21 +143,9 @@ test("the activity list shows each device as removed only once", async () => {
   expect(await removals()).toEqual(["ben", "ben", "pad"]);
 });
 
-test("an upgrade can stop at level 1", async () => {
-  const node = await RealNode.serving("laptop");
-  await node.answer("store create old");
-  expect(await node.refusal("store upgrade --level 2")).toContain("no level 2: choose 1, 3 or 4");
-  expect((await node.run("store upgrade --level one")).code).toBe(2);
-  expect(await node.answer("store upgrade --level 1")).toMatch(/^level +0 -> 1$/m);
-  expect((await node.run("store upgrade --level 1")).err).toContain("nothing to upgrade");
-  expect(await node.answer("store upgrade")).toMatch(/^level +1 -> 4$/m);
-});
-
 test("a backup and the phrase are enough to recover", async () => {
   const tablet = await RealNode.serving("tablet");
-  expect((await tablet.run("person recover")).err).toContain('run "store import BACKUP" first');
-  await tablet.answer(`store import ${join(import.meta.dirname, "../exports/people.lattice")}`);
-  await tablet.answer("person recover");
+  await tablet.answer(`store import ${join(import.meta.dirname, "../exports/people.lattice")} --phrase`);
   await tablet.answer("put rose red");
   expect(await tablet.answer("list")).toBe("KEY   VALUE\nrose  red\nvine  green");
 });
@@ -161,11 +156,9 @@ test("an export of level 3 imports, and its phrase still recovers", async () => 
     RealNode.serving("tablet"),
   ]);
   await server.answer(`store import ${join(import.meta.dirname, "../exports/people.lattice")}`);
-  await tablet.answer(`person recover ${await server.answer("peer link")}`);
+  await tablet.answer(`team join ${await server.answer("peer link")} --phrase`);
   expect(await tablet.answer("list")).toBe("KEY   VALUE\nrose  white\nvine  green");
-  expect(await tablet.answer("device list")).toMatch(
-    /phone .*\n.* tablet +owner .*\n.*phrase\)\n.* laptop .*\(removed\)$/,
-  );
+  expect(await tablet.answer("peer list")).toMatch(AFTER_LAPTOP);
   await tablet.answer("put rose red --wait server");
   expect(await server.answer("history rose")).toMatch(/ann \(tablet\) .* red\n.*ann \(laptop\) .* white/);
 });

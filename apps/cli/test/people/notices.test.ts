@@ -1,7 +1,6 @@
 /** Notices between real nodes: in the command, which uses gRPC on the node's socket, and over HTTP. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { LatticeError } from "@lattice/model";
 import { expect, test } from "vitest";
 import { until } from "../../../../test/harness/until.ts";
 import { RealNode } from "../real-node.ts";
@@ -96,16 +95,4 @@ test("an HTTP client sends a notice, and another one watches", async () => {
     if (/^data: .*\n/m.test(text)) break;
   }
   expect(JSON.parse(/^data: (.*)$/m.exec(text)![1]!)).toMatchObject({ id, fromName: "ann", title: "Hi" });
-});
-
-test("says so if the node is too old", async () => {
-  await using node = await RealNode.open();
-  await node.answer("store create main --root --type rows");
-  const refuse = () => Promise.reject(new LatticeError("unimplemented", "no such method"));
-  const store = {
-    notify: refuse,
-    watchNotices: () => ({ [Symbol.asyncIterator]: () => ({ next: refuse }) }),
-  };
-  for (const line of ["store notify Hi --to ben", "store notices"])
-    expect(await node.refusal(line, { store })).toContain("the running node is too old for notices");
 });

@@ -25,10 +25,10 @@ test("a wrapped invite in a long sentence joins, but not beside a phrase", async
 test("the prompt joins the lines of a reply, and keeps them out of its history", async () => {
   const { ben, invite } = await invited();
   // Otherwise the join would ask for a name.
-  await ben.answer("person rename Ben");
+  await ben.answer("account rename Ben");
   const started = ben.start([], { terminal: "full", merge: true });
   await started.output.until((text) => text.includes("lattice>"));
-  started.input.write(`team join > Here's one: “${wrap(invite, "\r> ")}”.`);
+  started.input.write(`team join\u00a0> Here's one:\u00a0“${wrap(invite, "\r>\u00a0")}”.`);
   await started.output.until((text) => text.includes("… "));
   started.input.write("\r");
   await started.output.until((text) => /lattice:\w+>|error:/.test(text));

@@ -6,13 +6,20 @@ import { FakeNode, PHRASE } from "../fake-node.ts";
 import { run, start, temporaryDirectory, type Run } from "../harness.ts";
 
 const WORDS = PHRASE.split(" ");
-const REMOVE = ["device", "remove", "laptop", "--yes"];
+const REMOVE = ["peer", "revoke", "--device", "laptop", "--yes"];
+const SHOW = ["account", "phrase"];
 const CTRL_C = "\u0003";
 const CTRL_D = "\u0004";
 
 function nodeWithStore(): FakeNode {
   const node = new FakeNode();
   node.create({ name: "notes" });
+  return node;
+}
+
+function nodeWithPhrase(): FakeNode {
+  const node = new FakeNode();
+  node.unsavedPhrase = PHRASE;
   return node;
 }
 
@@ -41,8 +48,8 @@ class User {
 }
 
 describe("a new phrase", () => {
-  test("is used only after the right words are typed back, and shown only on the second screen", async () => {
-    const started = start(["person", "create", "ann"], { terminal: "full", merge: true });
+  test("leaves the device only after the right words are typed back, and shown only on the second screen", async () => {
+    const started = start(SHOW, { node: nodeWithPhrase(), terminal: "full", merge: true });
     const user = new User(started);
     await user.typeWords(() => "wrong");
     await started.output.until((text) => /Word \d+ was wrong/.test(text));
@@ -54,33 +61,23 @@ describe("a new phrase", () => {
     for (const word of WORDS) expect(lasting.toLowerCase()).not.toContain(word);
   });
 
-  test("is dropped at Ctrl-C, which restores the screen", async () => {
-    const started = start(["person", "create"], { terminal: "full", merge: true });
+  test("stays on the device at Ctrl-C, which restores the screen", async () => {
+    const started = start(SHOW, { node: nodeWithPhrase(), terminal: "full", merge: true });
     await new User(started).answer(/Press Enter/, CTRL_C);
     expect([await started.exit, started.node.phrases]).toEqual([130, []]);
     expect(started.output.text).toContain("\u001b[?1049l");
   });
 
   test("needs --save-phrase without a terminal, which never overwrites a file", async () => {
-    const node = new FakeNode();
+    const node = nodeWithPhrase();
     const file = join(temporaryDirectory(), "words");
-    expect((await run(["person", "create"], { node })).err).toContain("--save-phrase FILE");
-    const saved = await run(["person", "create", "--save-phrase", file], { node });
+    expect((await run(SHOW, { node })).err).toContain("--save-phrase FILE");
+    const saved = await run([...SHOW, "--save-phrase", file], { node });
     expect([saved.code, saved.out, readFileSync(file, "utf8")]).toEqual([0, "", `${PHRASE}\n`]);
     expect(statSync(file).mode & 0o777).toBe(0o600);
-    expect((await run(["person", "create", "--save-phrase", file], { node })).err).toContain(
-      "already exists",
-    );
+    expect((await run([...SHOW, "--save-phrase", file], { node })).err).toContain("already exists");
     expect(node.phrases).toEqual([PHRASE]);
-    expect((await run(["person", "create", "--save-phrase", "-"], { node })).out).toBe(`${PHRASE}\n`);
-  });
-
-  test("is offered once, and only at a terminal", async () => {
-    const node = new FakeNode();
-    const create = async (): Promise<string> =>
-      (await run(["store", "create", "--root"], { node, terminal: "full" })).err;
-    expect([await create(), await create()]).toEqual([expect.stringContaining('"person create"'), ""]);
-    expect((await run(["store", "create", "--root"])).err).toBe("");
+    expect((await run([...SHOW, "--save-phrase", "-"], { node })).out).toBe(`${PHRASE}\n`);
   });
 });
 
@@ -102,9 +99,8 @@ describe("an existing phrase", () => {
     ["is empty", [...REMOVE, "--phrase-file", "-"]],
     ["cannot be an argument", [...REMOVE, "--phrase", ...WORDS]],
     ["cannot be an argument", [...REMOVE, `--phrase-file=${PHRASE}`]],
-    ["cannot be an argument", ["person", "create", "--phrase", PHRASE]],
-    ["cannot be an argument", ["person", "recover", "latticelink1", PHRASE]],
-    ['run "peer link"', ["person", "recover", "lattice1invite"]],
+    ["cannot be an argument", ["account", "save", "--phrase", PHRASE]],
+    ["cannot be an argument", ["team", "join", "latticelink1", PHRASE]],
   ])("is refused without repeating it: %s (%#)", async (text, words) => {
     const node = nodeWithStore();
     const { err } = await run(words, { node });
@@ -133,7 +129,7 @@ describe("an existing phrase", () => {
       else started.input.end();
       expect([await started.exit, started.node.phrases]).toEqual([0, [PHRASE]]);
       if (terminal === "full")
-        expect(readFileSync(join(started.dataDirectory, "history"), "utf8")).toBe(`count\n${line}\n`);
+        expect(readFileSync(join(started.dataDirectory, "history"), "utf8")).toBe(`${line}\n`);
     },
   );
 });

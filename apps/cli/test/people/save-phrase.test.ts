@@ -37,28 +37,6 @@ it.each(["account phrase", "account link --no-wait", "account save", "account ne
   },
 );
 
-it("person create uses no phrase that the output has not taken", async () => {
-  const ann = await RealNode.serving("ann");
-  expect((await runUnread(ann, "person create ann --save-phrase -")).code).toBe(1);
-  expect((await ann.client.node.getStatus({})).person?.hasPhrase).not.toBe(true);
-});
-
-it("person create and replace-phrase say how to check a printed phrase", async () => {
-  const ann = await RealNode.serving("ann");
-  await ann.answer("store create team");
-  const print = async (command: string): Promise<string> => {
-    const { out, err } = await ann.run(`${command} --save-phrase -`, NO_PHRASE);
-    expect(err).toMatch(/assumes that you have saved.*"person create --phrase" checks/);
-    return out.trim();
-  };
-  const check = async (phrase: string) =>
-    (await ann.run("person create --phrase", { env: { LATTICE_PHRASE: phrase } })).code;
-  const first = await print("person create ann");
-  expect(await check(first)).toBe(0);
-  const second = await print("person replace-phrase");
-  expect([await check(first), await check(second)]).toEqual([1, 0]);
-});
-
 it("refuses a file that it cannot create before it makes or replaces a phrase", async () => {
   const ann = await RealNode.serving("ann");
   const folder = temporaryDirectory();

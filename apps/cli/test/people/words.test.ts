@@ -22,26 +22,24 @@ it("speaks of teams and of the account to a user who has them", async () => {
   await laptop.answer("team", "create", "flat", "--type", "rows");
   expect(await laptop.answer("store", "activity")).toMatch(/^\S+ +laptop created the team$/);
   const link = await laptop.run(["account", "link", "--save-phrase", paper, "--no-wait"]);
-  expect(link.err).toContain('"person rename NAME"');
-  await laptop.answer("person", "rename", "ann");
+  expect(link.err).toContain('"account rename NAME"');
+  await laptop.answer("account", "rename", "ann");
   await desktop.answer("account", "join", link.out.trim(), "--yes");
-  expect((await desktop.run(["account", "link", "--no-wait"])).err).not.toContain("person rename");
+  expect((await desktop.run(["account", "link", "--no-wait"])).err).not.toContain("account rename");
   await until(async () =>
-    expect((await laptop.run(["peer", "revoke", "ann (desktop)"])).err).toContain(
+    expect((await laptop.run(["peer", "role", "ann (desktop)", "reader"])).err).toContain(
       'run "account remove-device desktop"',
     ),
   );
-  expect((await laptop.run(["device", "remove", "desktop", "--dry-run"])).err).toContain(
-    '"account remove-device"',
+  expect((await laptop.run(["peer", "revoke", "desktop", "--dry-run"])).err).toContain(
+    '"account remove-device',
   );
-  expect((await laptop.run(["device", "add"])).err).toContain('"account link"');
 
   expect(await laptop.answer("store", "export", backup)).toMatch(/^exported \d+ writes/);
   expect((await spare.run(["store", "import", backup])).err).toContain('"store import" again with --phrase');
   await spare.answer("store", "import", backup, "--phrase-file", paper);
   await other.answer("team", "join", await laptop.answer("peer", "link"), "--phrase-file", paper);
-  for (const node of [spare, other])
-    expect(await node.answer("device", "list")).toMatch(/owner .*this device/);
+  for (const node of [spare, other]) expect(await node.answer("peer", "list")).toMatch(/owner .*this device/);
 });
 
 it.each([
@@ -72,7 +70,7 @@ it("asks no name of a script that runs at a terminal", async () => {
     env: { LATTICE_PHRASE: "" },
   });
   await output.until((text) => /within ten minutes|Your name/.test(text));
-  expect(output.text).toContain('"person rename NAME"');
+  expect(output.text).toContain('"account rename NAME"');
   await desktop.answer(`account join ${/latticeaccount2[\w-]+/.exec(output.text)![0]} --yes`);
   expect(await exit).toBe(0);
 });

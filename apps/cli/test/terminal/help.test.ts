@@ -35,7 +35,18 @@ test("each command of the short help exists", async () => {
 });
 
 test.each(["help --all", "--help --all"])("%s lists commands, flags, variables and methods", async (line) => {
-  expect(await withoutNode(line)).toMatch(/debug digest[^]*--listen[^]*LATTICE_DATA[^]*\n {2}put +Set a key/);
+  expect(await withoutNode(line)).toMatch(
+    /store list[^]*help debug[^]*--listen[^]*LATTICE_DATA[^]*\n {2}put +Set a key/,
+  );
+});
+
+test.each([
+  ["keeper", /^Keepers of .*\n {2}keeper add[^]*\nRunning a keeper:\n {2}keeper start/],
+  ["cluster", /^Clusters:\n {2}cluster start/],
+  ["debug", /^Debugging:\n {2}debug tips/],
+])("the short help names the page help %s, which needs no node", async (word, page) => {
+  expect(await withoutNode("--help")).toContain(`help ${word}`);
+  for (const line of [`help ${word}`, `${word} --help`]) expect(await withoutNode(line)).toMatch(page);
 });
 
 test.each([

@@ -45,7 +45,6 @@ function wordsOf({ path, positionals = [], flags = [] }: (typeof COMMANDS)[numbe
     ...(path[1] === "notify" ? ["--to", "alice"] : []),
     ...(flags.some(({ name }) => name === "yes") ? ["--yes"] : []),
     ...(flags.some(({ name }) => name === "phrase") ? ["--phrase"] : []),
-    ...(flags.some(({ name }) => name === "person") ? ["--person"] : []),
     ...(path[1]?.endsWith("-phrase") ? ["--save-phrase", join(temporaryDirectory(), "words")] : []),
   ];
 }
@@ -54,7 +53,6 @@ test.each(named.map((command) => [command.path.join(" "), command] as const))(
   "%s --json prints the documented message",
   async (_name, command) => {
     const node = new FakeNode();
-    node.hasAccount = command.group !== "person";
     node.create({ name: "notes", status: command.path[1] === "delete" ? "left" : "" });
     const { code, out, err } = await run([...wordsOf(command), "--json"], {
       node,

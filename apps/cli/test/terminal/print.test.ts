@@ -70,13 +70,13 @@ describe("a reply", () => {
 test("a bool of the node shows in words, or not at all", () => {
   const peers = [
     { name: "ann", role: "owner", self: true, live: true },
-    { name: "ben", role: "writer", live: true, same: true, outranked: true, outdated: true },
+    { name: "ben", role: "writer", live: true, same: true, outranked: true },
   ];
   const type = daemon.ListPeersReply as unknown as MessageType;
   expect(renderReply(type, daemon.ListPeersReply.create({ peers }), BRIEF).lines).toEqual([
     "NAME  ROLE    FORK COUNT",
     "ann   owner   0           (this device)",
-    "ben   writer  0           (in sync, needs an update)",
+    "ben   writer  0           (in sync)",
   ]);
 });
 

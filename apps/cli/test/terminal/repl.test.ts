@@ -6,6 +6,7 @@ import { FakeNode } from "../fake-node.ts";
 import { start, temporaryDirectory, type Run } from "../harness.ts";
 
 const TAB = "\t";
+const UP = "\u001b[A";
 const CTRL_C = "\u0003";
 const CTRL_D = "\u0004";
 
@@ -41,6 +42,23 @@ async function leave(run: Run): Promise<void> {
 }
 
 describe("the REPL", () => {
+  test("takes U+FFFD, but no invalid bytes", async () => {
+    const run = await open();
+    await type(run, "put -- k a\ufffdb");
+    run.input.write(Buffer.from("put k gr\u00fcn", "latin1"));
+    expect(await type(run, "")).toContain("the terminal has sent invalid UTF-8");
+    expect(await type(run, "get k --hex")).toContain("61efbfbd62");
+    await leave(run);
+  });
+
+  test("takes a long pasted value, and any text after --", async () => {
+    const run = await open();
+    const value = "it's a line of text\n".repeat(600);
+    await type(run, `put -- @key "${value.replaceAll("\n", "\r")}"`);
+    expect(await type(run, "get --json -- @key")).toContain(JSON.stringify(value));
+    await leave(run);
+  });
+
   test("runs commands, and exits at Ctrl-D", async () => {
     const run = await open();
     await type(run, "put hello world");
@@ -213,53 +231,97 @@ describe("the selected store", () => {
 });
 
 describe("the history", () => {
-  test("is kept in a private file, without secrets", async () => {
+  const savedBy = (run: Run): string => readFileSync(join(run.dataDirectory, "history"), "utf8");
+
+  test("is kept in a private file, without secrets and without the data of a store", async () => {
+    const run = await open();
+    for (const line of [
+      "store use notes",
+      "put bank hunter2",
+      "get bank",
+      "ptu bank hunter2",
+      "hunter2",
+      "store call put bank hunter2",
+      "store list put bank hunter2",
+      "store activity --key bank",
+      "store erase bank",
+      "explain bank",
+      "team join good",
+      "store list --json",
+    ])
+      await type(run, line);
+    run.input.write('put bank "\r');
+    await run.output.until((text) => visible(text).endsWith("… "));
+    await type(run, 'store use hunter2"');
+    await leave(run);
+    expect(savedBy(run)).toBe("store use notes\nstore list --json\n");
+    expect(statSync(join(run.dataDirectory, "history")).mode & 0o777).toBe(0o600);
+  });
+
+  test("has the lines with data while the prompt is open", async () => {
     const run = await open();
     await type(run, "put a b");
-    await type(run, "join good");
     await type(run, "get a");
+    expect(await type(run, UP)).toContain("\nb\n");
     await leave(run);
-    const path = join(run.dataDirectory, "history");
-    expect(readFileSync(path, "utf8")).toBe("put a b\nget a\n");
-    expect(statSync(path).mode & 0o777).toBe(0o600);
   });
+
+  test("keeps the lines of two open prompts", async () => {
+    const env = { LATTICE_DATA: temporaryDirectory() };
+    const first = await open({ env });
+    const second = await open({ env });
+    await type(first, "store list");
+    await type(second, "subs");
+    await Promise.all([leave(first), leave(second)]);
+    expect(savedBy(first)).toBe("store list\nsubs\n");
+  });
+
+  test.each([[[]], [["--embedded", "store", "list"]]])(
+    "loses the data that is already in its file, with the arguments %j",
+    async (argv) => {
+      const env = { LATTICE_DATA: temporaryDirectory() };
+      const path = join(env.LATTICE_DATA, "history");
+      writeFileSync(path, 'put bank hunter2\nstore list\nput pin "12\n34"\n', { mode: 0o644 });
+      const run = start(argv, { node: nodeWithStore(), terminal: "dumb", env });
+      run.input.end();
+      expect(await run.exit).toBe(0);
+      expect([savedBy(run), statSync(path).mode & 0o777]).toEqual(["store list\n", 0o600]);
+    },
+  );
 
   test.each([
     "teem join lattice2",
+    "join lattice2",
     "lattice account join latticeaccount2",
     "keeper ad latticekeeper1",
     "lattice1",
   ])("omits the secret of the mistaken line %s…", async (start) => {
     const run = await open();
     await type(run, start + "a7".repeat(16));
-    await type(run, "put lattice2 b");
+    await type(run, "store use lattice2");
+    expect(await type(run, UP + UP)).not.toContain("a7a7");
     await leave(run);
-    expect(readFileSync(join(run.dataDirectory, "history"), "utf8")).toBe("put lattice2 b\n");
+    expect(savedBy(run)).toBe("store use lattice2\n");
   });
 
   test("omits a secret on a continuation line", async () => {
     const run = await open();
-    run.input.write("join \\\r");
+    run.input.write("team join \\\r");
     await run.output.until((text) => visible(text).endsWith("… "));
     await type(run, "good");
+    await type(run, "subs");
+    expect(await type(run, UP + UP)).not.toContain("good");
     await leave(run);
-    expect(readFileSync(join(run.dataDirectory, "history"), "utf8")).toBe("");
+    expect(savedBy(run)).toBe("subs\n");
   });
 
   test("is available again the next time", async () => {
     const env = { LATTICE_DATA: temporaryDirectory() };
-    writeFileSync(join(env.LATTICE_DATA, "history"), "count\nstore list\n");
+    writeFileSync(join(env.LATTICE_DATA, "history"), "store list\nsubs\n");
     const run = await open({ env });
-    run.input.write("\u001b[A\u001b[A");
-    await run.output.until((text) => visible(text).endsWith("count"));
-    await leaveTyped(run);
-  });
-
-  async function leaveTyped(run: Run): Promise<void> {
-    run.input.write("\r");
-    await run.output.until((text) => /0\nlattice\S*> $/.test(visible(text).replaceAll("\r", "")));
+    expect(await type(run, UP + UP)).toContain("notes");
     await leave(run);
-  }
+  });
 });
 
 describe("completion", () => {
@@ -273,7 +335,7 @@ describe("completion", () => {
     ["insp", "inspect "],
     ["get --store a1", "get --store a1b2c3d4 "],
     ["list --rev", "list --reverse "],
-    ["list pre", "list prefix="],
+    ["list a lim", "list a limit="],
     ["help insp", "help inspect "],
     ["unsub al", "unsub all "],
   ])("of %s", async (typed, completed) => {

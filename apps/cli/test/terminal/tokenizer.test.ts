@@ -8,6 +8,8 @@ describe("tokenize", () => {
     ["", []],
     ["  \t ", []],
     ["a  b\tc", ["a", "b", "c"]],
+    ["put Ann\u00a0Lee\u3000 \u2028\f", ["put", "Ann\u00a0Lee\u3000", "\u2028\f"]],
+    ["put '' \u00a0Ann\u2003Lee\ufeff", ["put", "", "\u00a0Ann\u2003Lee\ufeff"]],
     ["'a b' c", ["a b", "c"]],
     [`"a 'b'" 'c "d"'`, ["a 'b'", 'c "d"']],
     [`a'b'"c"`, ["abc"]],

@@ -75,7 +75,7 @@ function beforeFirstWrite(...lines: string[]): Call {
 async function secondMember(): Promise<{ ben: RealNode; sync: () => Promise<unknown> }> {
   const ben = await RealNode.open("ben");
   onTestFinished(() => ben[Symbol.asyncDispose]());
-  await ben.answer(`join ${await answer("peer invite")}`);
+  await ben.answer(`team join ${await answer("peer invite")}`);
   return {
     ben,
     sync: () =>
@@ -407,20 +407,6 @@ describe("an import of rows", () => {
       );
   });
 
-  test("says what an old node cannot do, even if it then writes nothing", async () => {
-    const warningOf = async (flags: string, details = {}): Promise<string> => {
-      const revert = (): Promise<never> =>
-        Promise.reject(new LatticeError("unimplemented", "no", { details }));
-      const line = `--store ${store} store import - --table t ${flags}`;
-      return (await node.run(line, { input: jsonLines({ id: "a", unknown: 1 }), store: { revert } })).err;
-    };
-    const warning =
-      /^warning: .*too old to list .* deleted row .* take the import back: restart it with this/;
-    expect(await warningOf("--dry-run --new")).toMatch(warning);
-    expect(await warningOf("--format jsonl")).toMatch(warning);
-    expect(await warningOf("--dry-run --new", { type: "own" })).toBe("");
-  });
-
   test("neither replaces a row that is added meanwhile, nor deletes one that is changed", async () => {
     const call = beforeFirstWrite("insert t id=e name=Elk", "update t a note=red", "update t d price=9");
     const { out } = await take(
@@ -459,7 +445,7 @@ describe("an import of rows", () => {
 
   test("tells a reader only which role it needs", async () => {
     await using ben = await RealNode.open("ben");
-    await ben.answer(`join ${await answer("peer invite --role reader")}`);
+    await ben.answer(`team join ${await answer("peer invite --role reader")}`);
     const line = `--store ${store} store import - --table t --new`;
     expect(await ben.refusal(line, { input: EDITED })).toMatch(/input: \w+ needs the role writer.*role\n$/);
   });
@@ -525,7 +511,7 @@ describe("an import of rows", () => {
       (await node.client.store.listPeers({ store })).peers.some(({ self, live }) => live && !self);
     {
       await using ben = await RealNode.open("ben");
-      await ben.answer(`join ${await answer("peer invite")}`);
+      await ben.answer(`team join ${await answer("peer invite")}`);
       await until(isBenLive);
       expect(await taken({ name: "Bun" })).not.toContain(warning);
     }

@@ -28,7 +28,7 @@ afterAll(async () => {
   rmSync(join(file, ".."), { recursive: true });
 });
 
-/** Describes the store's methods without the fields `ids` and `like`, as a node of release 0.5 does. */
+/** Describes the store's methods without the fields `ids` and `like`, as another store type may. */
 const describePlainDump: Dynamic["describe"] = async (request, options) => {
   const description = await node.client.dynamic.describe(request, options);
   // Names of the same length keep the encoding valid.

@@ -276,7 +276,7 @@ describe("a file without ids", () => {
     await using ben = await RealNode.open("ben");
     table = "costs@author";
     await take(bank("tea"), "--new");
-    await ben.answer(`join ${await node.answer("peer invite")}`);
+    await ben.answer(`team join ${await node.answer("peer invite")}`);
     await ben.answer("store sync");
     expect(await exported(ben)).toMatch(/^id,payee,amount,/);
     await take(bank("tea"), "", ben);

@@ -15,7 +15,6 @@ import { ExportWriter } from "@lattice/rpc";
 import { verifyExport } from "@lattice/rpc/backup";
 import { expect, it } from "vitest";
 import { systemNodeAccess } from "../../src/node-access.ts";
-import { FakeNode } from "../fake-node.ts";
 import { run, temporaryDirectory } from "../harness.ts";
 import { RealNode } from "../real-node.ts";
 
@@ -100,11 +99,4 @@ it("a copy gets a window only below another store", async () => {
   expect((await node.run(["store", "copy", "data", "--into", "main", "--window", "30d"])).code).toBe(0);
   expect((await node.client.store.status({ store: "main/data" })).window?.windowMs).toBe(30n * 86_400_000n);
   expect((await node.run(["--store", "data", "get", "k"])).out.trim()).toBe("v");
-});
-
-it("a node of an older release is not asked for a copy that it would put elsewhere", async () => {
-  const node = new FakeNode();
-  node.version = "0.1.0";
-  const { code, err } = await run(["store", "copy", "data", "--into", "notes"], { node });
-  expect([code, err]).toEqual([1, expect.stringContaining("too old for --into")]);
 });

@@ -31,6 +31,7 @@ export function AccountSettings({ account }: { readonly account: daemon.Account 
   const copies = devices.filter(({ hasEverything }) => hasEverything).map(({ name }) => name);
   const facts = [
     ...(copies.length > 0 ? [`Everything is also on ${copies.join(", ")}.`] : []),
+    ...(copies.length > 0 && !saved ? ["If you lose all your devices, you need a backup."] : []),
     ...(keepers.length > 0 ? [`Keep this address with the phrase: ${keepers.join(" or ")}.`] : []),
     ...(phraseSaved ? ["If you lose the phrase, run “lattice account new-phrase”."] : []),
   ];

@@ -1,11 +1,11 @@
 /** The filters of the list of changes. They are kept in the address, so that a link or a reload shows the same list. */
 import type { ReactNode } from "react";
 import { toHex } from "@lattice/model/internal/bytes";
-import { useFormerMembers, usePeers } from "../data/queries.ts";
+import { usePeople } from "../data/queries.ts";
 import { SelectField } from "../inputs/select-field.tsx";
 import { TextField } from "../inputs/text-field.tsx";
 import { memberName } from "../peers/member-name.ts";
-import { peopleOf, uniqueName } from "../people/people.ts";
+import { uniqueName } from "../people/people.ts";
 import { useParam } from "../routing/navigation.tsx";
 import type { ActivityFilter } from "./use-activity.ts";
 
@@ -30,18 +30,23 @@ export function ActivityFilters({ id }: { readonly id: string }): ReactNode {
   const [by, setBy] = useParam("by");
   const [key, setKey] = useParam("key");
   const [since, setSince] = useParam("since");
-  const devices = [...(usePeers(id).data ?? []), ...useFormerMembers(id)];
-  const members = peopleOf(devices).flatMap((person) => {
-    const name = person.devices.length > 1 ? uniqueName(person, devices) : undefined;
+  const people = usePeople(id);
+  const members = people.flatMap((person) => {
+    const devices = [...person.devices, ...person.formerDevices];
+    const name = devices.length > 1 ? uniqueName(person, people) : undefined;
     return name === undefined
-      ? person.devices.map((device) => ({ value: toHex(device.peer), label: memberName(device) }))
+      ? devices.map((device) => ({ value: toHex(device.peer), label: memberName(device) }))
       : [{ value: name, label: memberName(person) }];
   });
-  const people = [{ value: "", label: "Everybody" }, ...members];
   return (
     <div className="activity-filters" role="search" aria-label="Filter the changes">
       <TextField label="Key starts with" type="search" autoCapitalize="none" value={key} onChange={setKey} />
-      <SelectField label="Member" value={by} options={including(by, people)} onChange={setBy} />
+      <SelectField
+        label="Member"
+        value={by}
+        options={including(by, [{ value: "", label: "Everybody" }, ...members])}
+        onChange={setBy}
+      />
       <SelectField label="Time" value={since} options={including(since, TIMES)} onChange={setSince} />
     </div>
   );

@@ -34,7 +34,7 @@ export function ClusterKeys({
   const selected = hex === "" ? undefined : fromTypedHex(hex);
   const source = useMemo<KeySource<ReadKey>>(
     () => ({
-      search: async (request, signal) => {
+      search: async ({ only: _only, ...request }, signal) => {
         const { found, next } = await lattice.node.searchCluster({ ...request, clusterId }, { signal });
         return { found: found.map((row) => ({ ...row, readMs: Date.now() })), next };
       },

@@ -5,10 +5,13 @@ import { Listeners } from "../data/listeners.ts";
 const PLACE = "lattice.place";
 const listeners = new Listeners();
 let pairingCode = "";
+let isLinkUsed = false;
 
 /** A link leads to `/`. If this tab showed the page before, it returns to where it was. */
 export function handleArrival(): void {
   takePairingCode();
+  isLinkUsed = location.hash === "#used-link";
+  if (isLinkUsed) history.replaceState(null, "", location.pathname);
   addEventListener("hashchange", takePairingCode);
   try {
     const [visit] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
@@ -24,6 +27,15 @@ export function handleArrival(): void {
 /** The code of the QR code that opened the page; empty if there was none. */
 export function usePairingCode(): string {
   return useSyncExternalStore(listeners.subscribe, () => pairingCode);
+}
+
+/** Whether the node has refused the link that opened the page. */
+export function cameByUsedLink(): boolean {
+  return isLinkUsed;
+}
+
+export function forgetUsedLink(): void {
+  isLinkUsed = false;
 }
 
 export function forgetPairingCode(): void {

@@ -1,6 +1,7 @@
 /** Signs in and out. The node exchanges a token, link or pairing code for a cookie that scripts cannot read. */
 import { LatticeError } from "@lattice/model/errors";
 import { unwrap } from "@lattice/model/internal/pasted";
+import { forgetUsedLink } from "./arrival.ts";
 
 const SESSION = "/api/session";
 const HTTP_UNAUTHORIZED = 401;
@@ -23,7 +24,14 @@ export async function pair(form: { code: string; name: string }): Promise<void> 
 
 /** On another device, this ends its pairing. */
 export async function signOut(): Promise<void> {
+  forgetUsedLink();
   await send(SESSION, { method: "DELETE" });
+}
+
+/** Returns the command that prints a link to this node, or an empty text if the node names none. */
+export async function linkCommand(): Promise<string> {
+  const { headers } = await fetch(SESSION);
+  return decodeURIComponent(headers.get("lattice-link-command") ?? "");
 }
 
 async function send(path: string, request: RequestInit, refusal?: string): Promise<void> {

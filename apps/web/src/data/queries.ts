@@ -4,6 +4,7 @@ import type { daemon } from "@lattice/proto";
 import { toHex } from "@lattice/model/internal/bytes";
 import { isOfOlderVersion } from "../connection/call-problem.ts";
 import { lattice } from "../connection/lattice.ts";
+import { withDevices, type Person } from "../people/people.ts";
 import { queryClient } from "./query-client.ts";
 import type { StoreMethods } from "./store-methods.ts";
 
@@ -68,17 +69,11 @@ export function useAccount(): UseQueryResult<daemon.Account> {
   });
 }
 
-/** Parents come before their children. The account is left out, and the data of a team has the team's name. */
+/** Parents come before their children. */
 export function useStores(): UseQueryResult<daemon.Store[]> {
   return useQuery({
     queryKey: keys.stores,
-    queryFn: async ({ signal }) => {
-      const { stores } = await lattice.store.list({}, { signal });
-      const names = new Map(stores.flatMap(({ dataId, name }) => (dataId ? [[toHex(dataId), name]] : [])));
-      return stores.flatMap((store) =>
-        store.ofAccount ? [] : { ...store, name: names.get(toHex(store.id)) ?? store.name },
-      );
-    },
+    queryFn: async ({ signal }) => (await lattice.store.list({}, { signal })).stores,
     refetchInterval: PEERS_POLL_MS,
   });
 }
@@ -93,6 +88,15 @@ export function useStoreStatus(store: string, storeCount = 1): UseQueryResult<da
 
 export function usePeers(store: string): UseQueryResult<daemon.Peer[]> {
   return useMemberList(store, ({ peers }) => peers);
+}
+
+export function usePeople(store: string): readonly Person[] {
+  return useMemberList(store, withDevices).data ?? [];
+}
+
+/** Whether no other device is an owner, so that this one cannot leave. */
+export function useIsOnlyOwner(store: string): boolean {
+  return useMemberList(store, ({ onlyOwner }) => onlyOwner).data === true;
 }
 
 export function useFormerMembers(store: string): readonly daemon.FormerMember[] {

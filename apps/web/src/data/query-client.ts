@@ -1,5 +1,8 @@
 /** Configures caching of the node's data. */
-import { MutationCache, QueryClient } from "@tanstack/react-query";
+import { MutationCache, notifyManager, QueryClient } from "@tanstack/react-query";
+
+// By default, views hear of a running action from a timer. A second press can come before that, and would repeat it.
+notifyManager.setScheduler(queueMicrotask);
 
 const actionErrors = new WeakSet<object>();
 

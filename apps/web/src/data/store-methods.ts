@@ -76,9 +76,10 @@ function callable(
     call: async (name, request, options) => {
       const method = methodOf(name);
       const call = { store, method: name, message: encode(method, request) };
+      const how = options?.signal && { signal: options.signal };
       const reply = await (options?.atMs === undefined
-        ? client.dynamic.call(call, options)
-        : client.store.callAt({ ...call, atMs: BigInt(options.atMs) }, options));
+        ? client.dynamic.call(call, how)
+        : client.store.callAt({ ...call, atMs: BigInt(options.atMs) }, how));
       options?.onWrites?.(reply.writes);
       return method.reply.fromBinary(reply.message) as never;
     },

@@ -4,10 +4,11 @@
  * Invariants
  *  1. The resulting message can always be encoded.
  */
-import { type ElementInfo, elementOf, isLong, setValue } from "@lattice/rpc/reflecting";
+import { type ElementInfo, elementOf, isLong, jsonFormOf, setValue } from "@lattice/rpc/reflecting";
 import { LongType, ScalarType, type FieldInfo } from "@protobuf-ts/runtime";
 import type { Message, MessageType } from "../data/store-methods.ts";
 import { readBytes } from "../text/bytes-text.ts";
+import { roundingMistake } from "../text/rounding.ts";
 import { fieldDraft, type ElementDraft, type FieldDraft, type MessageDraft } from "./draft.ts";
 import { enumValues, keyElementOf } from "./field.ts";
 import { parseFloating, parseInteger } from "./parse-number.ts";
@@ -40,6 +41,8 @@ class DraftParser {
     const message = type.create();
     for (const field of type.fields) {
       const value = this.#field(field, fieldDraft(draft, field), joinPath(path, field.name));
+      const mistake = typeof value === "string" && jsonFormOf(field) && roundingMistake(value);
+      if (mistake) this.#mistakes.set(joinPath(path, field.name), mistake);
       if (value !== undefined) setValue(message, field, value);
     }
     return message;

@@ -1,6 +1,7 @@
 /** Parses numbers within the range of their protobuf type. Empty input means 0. */
 import { integerRangeOf } from "@lattice/rpc/reflecting";
 import { ScalarType } from "@protobuf-ts/runtime";
+import { roundingMistake } from "../text/rounding.ts";
 
 export type ReadNumber<T> = { readonly value: T } | { readonly mistake: string };
 
@@ -21,8 +22,9 @@ export function parseFloating(text: string): ReadNumber<number> {
   const trimmed = text.trim();
   if (trimmed === "") return { value: 0 };
   const value = Number(trimmed);
-  if (!Number.isNaN(value) || trimmed === "NaN") return { value };
-  return { mistake: "a number, such as 1.5 or 2e9" };
+  if (Number.isNaN(value) && trimmed !== "NaN") return { mistake: "a number, such as 1.5 or 2e9" };
+  const mistake = roundingMistake(trimmed);
+  return mistake === undefined ? { value } : { mistake };
 }
 
 /** Returns the placeholder of an empty number field. */

@@ -92,7 +92,7 @@ function HistoryNote({
       {intentions.length < total
         ? `${countText(intentions.length)} of ${countOf(total, "write")}`
         : countOf(total, "write")}
-      , {countOf(layout.lanes.length, "member")}
+      , {countOf(layout.lanes.length, "person", "people")}
     </p>
   );
 }

@@ -1,23 +1,23 @@
 /**
- * Arranges the DAG of a history: one lane per author, and columns by causal order. Intentions in the same
+ * Arranges the DAG of a history: one lane per person, and columns by causal order. Intentions in the same
  * column are concurrent.
  *
  * Invariants
  *  1. A child is to the right of all its loaded parents.
  *  2. The layout depends only on the loaded intentions, not on the order in which pages were loaded.
+ *  3. The two logs of a team share no column. They name no parents in each other, so their timestamps order them.
+ *  4. The earliest timestamp of a column never decreases from left to right.
  */
 import type { daemon } from "@lattice/proto";
-import { toHex } from "@lattice/model/internal/bytes";
+import { equalBytes, toHex } from "@lattice/model/internal/bytes";
 
 export interface Lane {
-  /** Public key in hex. */
-  readonly author: string;
   readonly key: Uint8Array;
   readonly name: string;
 }
 
 export interface HistoryLayout {
-  /** In the order of this node's log, oldest first. */
+  /** In the order of their timestamps, oldest first. */
   readonly intentions: readonly daemon.IntentionInfo[];
   readonly indexById: ReadonlyMap<string, number>;
   readonly lanes: readonly Lane[];
@@ -25,7 +25,7 @@ export interface HistoryLayout {
   readonly column: Int32Array;
   readonly lane: Int32Array;
   /**
-   * Position among intentions of the same author in the same column. Above 0 only if the author has forked.
+   * Position among intentions of the same person in the same column. Above 0 if several of their devices wrote at once.
    */
   readonly stack: Uint8Array;
   /** Indexes of intentions, sorted by column. */
@@ -39,7 +39,8 @@ export interface HistoryLayout {
   readonly hasUnloadedParent: Uint8Array;
 }
 
-export function layoutHistory(intentions: readonly daemon.IntentionInfo[]): HistoryLayout {
+export function layoutHistory(loaded: readonly daemon.IntentionInfo[]): HistoryLayout {
+  const intentions = loaded.toSorted((a, b) => Number(a.timestamp - b.timestamp));
   const count = intentions.length;
   const indexById = new Map(intentions.map((intention, at) => [toHex(intention.id), at]));
   const lanes = new LaneTable();
@@ -48,12 +49,14 @@ export function layoutHistory(intentions: readonly daemon.IntentionInfo[]): Hist
   const hasUnloadedParent = new Uint8Array(count);
   const edges: number[] = [];
   let columnCount = 0;
+  let firstColumn = 0;
   intentions.forEach((intention, at) => {
     lane[at] = lanes.laneOf(intention);
-    let own = 0;
+    if (at > 0 && !equalBytes(intention.storeId, intentions[at - 1]!.storeId)) firstColumn = columnCount;
+    let own = firstColumn;
     for (const parent of parentsOf(intention)) {
       const index = indexById.get(parent);
-      // In a log, parents always come before their children.
+      // An intention is always dated after its parents.
       if (index === undefined || index >= at) hasUnloadedParent[at] = 1;
       else {
         edges.push(at, index);
@@ -92,15 +95,15 @@ function isId(id: Uint8Array): boolean {
 }
 
 class LaneTable {
-  readonly #laneByAuthor = new Map<string, number>();
+  readonly #laneByPerson = new Map<string, number>();
   readonly all: Lane[] = [];
 
-  laneOf({ author, authorName }: daemon.IntentionInfo): number {
-    const hex = toHex(author);
-    let lane = this.#laneByAuthor.get(hex);
+  laneOf({ person, personName }: daemon.IntentionInfo): number {
+    const hex = toHex(person);
+    let lane = this.#laneByPerson.get(hex);
     if (lane === undefined) {
-      lane = this.all.push({ author: hex, key: author, name: authorName }) - 1;
-      this.#laneByAuthor.set(hex, lane);
+      lane = this.all.push({ key: person, name: personName }) - 1;
+      this.#laneByPerson.set(hex, lane);
     }
     return lane;
   }

@@ -2,6 +2,7 @@
 import { useCallback, useEffect, useRef, useState } from "react";
 import type { daemon } from "@lattice/proto";
 import { LatticeError } from "@lattice/model/errors";
+import { toHex } from "@lattice/model/internal/bytes";
 import { isCancelled } from "../connection/call-problem.ts";
 import { lattice } from "../connection/lattice.ts";
 import { useStoreStatus } from "../data/queries.ts";
@@ -10,7 +11,7 @@ const PAGE_COUNT = 1_000;
 const NOTHING = new Uint8Array(0);
 
 export interface History {
-  /** In the order of this node's log, oldest first. Without payloads. */
+  /** In the order of their arrival on this node, oldest first. Without payloads. */
   readonly intentions: readonly daemon.IntentionInfo[];
   /** Number of intentions in the store. */
   readonly total: number | undefined;
@@ -69,6 +70,7 @@ class HistoryReader {
   readonly #calling = new AbortController();
   #older: Uint8Array = NOTHING;
   #limit = PAGE_COUNT;
+  #total: number | undefined;
   #poisonCount: number | undefined;
   intentions: readonly daemon.IntentionInfo[] = [];
   hasOlder = true;
@@ -96,34 +98,38 @@ class HistoryReader {
     });
   }
 
-  /**
-   * Loads the intentions after the latest known one, if the log has grown to `total`. Loads the known ones again if a
-   * revocation may have cut them.
-   */
+  /** Loads the new intentions if the total has changed. Loads the known ones again if a revocation may have cut them. */
   async readNewer({ total, poisonCount }: { total: number; poisonCount: number }): Promise<void> {
-    const latest = this.intentions.at(-1)?.witnessSeq ?? 0n;
+    const [oldest] = this.intentions;
+    if (oldest === undefined) return;
+    const hasGrown = total !== (this.#total ?? this.intentions.length);
     const hasOtherEffects = (this.#poisonCount ?? poisonCount) !== poisonCount;
+    this.#total = total;
     this.#poisonCount = poisonCount;
-    if (latest === 0n || (BigInt(total) <= latest && !hasOtherEffects)) return;
+    if (!hasGrown && !hasOtherEffects) return;
     await this.#alone(async () => {
-      const newer = await this.#readAfter(latest);
-      const isStale = hasOtherEffects || newer.some(({ kind }) => kind === "system");
-      this.intentions = isStale
-        ? await this.#readAfter(this.intentions[0]!.witnessSeq - 1n)
-        : [...this.intentions, ...newer];
+      const known = new Set(this.intentions.map(placeOf));
+      const latest = await this.#readBackTo(known);
+      const isStale =
+        hasOtherEffects || latest.some((each) => each.kind === "system" && !known.has(placeOf(each)));
+      const fresh = isStale ? await this.#readBackTo(new Set([placeOf(oldest)])) : latest;
+      const replaced = new Set(fresh.map(placeOf));
+      this.intentions = [...this.intentions.filter((each) => !replaced.has(placeOf(each))), ...fresh];
       this.#onChange();
     });
   }
 
-  async #readAfter(seq: bigint): Promise<readonly daemon.IntentionInfo[]> {
-    let newer: readonly daemon.IntentionInfo[] = [];
+  /** Reads from the latest intention until a page has one of these places, and leaves out what is older than them. */
+  async #readBackTo(places: ReadonlySet<string>): Promise<readonly daemon.IntentionInfo[]> {
+    const read: daemon.IntentionInfo[] = [];
     let cursor: Uint8Array = NOTHING;
     do {
       const { intentions, next } = await this.#page(cursor);
-      newer = [...intentions.filter(({ witnessSeq }) => witnessSeq > seq).toReversed(), ...newer];
-      cursor = intentions.every(({ witnessSeq }) => witnessSeq > seq) ? next : NOTHING;
+      const last = intentions.findLastIndex((each) => places.has(placeOf(each)));
+      read.push(...(last < 0 ? intentions : intentions.slice(0, last + 1)));
+      cursor = last < 0 ? next : NOTHING;
     } while (cursor.length > 0);
-    return newer;
+    return read.reverse();
   }
 
   async #alone(read: () => Promise<void>): Promise<void> {
@@ -149,6 +155,11 @@ class HistoryReader {
       }
     }
   }
+}
+
+/** Unlike the id, the place in its log stays the same if an intention is redated. */
+function placeOf({ storeId, witnessSeq }: daemon.IntentionInfo): string {
+  return `${toHex(storeId)} ${witnessSeq}`;
 }
 
 function withoutPayload(intention: daemon.IntentionInfo): daemon.IntentionInfo {

@@ -18,7 +18,7 @@ const TEXTS: Readonly<Record<string, string | object>> = {
 /** Returns the id of the store. */
 export async function createExample(): Promise<string> {
   const picture = await drawPicture();
-  const id = toHex((await lattice.store.create({ name: "example", type: KEYS_TYPE })).id);
+  const id = toHex((await lattice.store.create({ name: "example", type: KEYS_TYPE, inAccount: true })).id);
   const { signal } = new AbortController();
   const methods = await describeMethods(lattice, id, signal);
   const put = (name: string, blob: Blob): Promise<unknown> =>

@@ -1,5 +1,6 @@
 import { useMutation } from "@tanstack/react-query";
 import type { FormEvent, ReactNode } from "react";
+import { Button } from "../parts/button.tsx";
 import { Problem } from "../parts/notice.tsx";
 import type { Edit } from "./use-edit.tsx";
 
@@ -30,9 +31,9 @@ export function RenameForm({ what, label = `Name of ${what}`, edit, onRename }: 
         value={draft}
         onChange={(event) => set(event.target.value)}
       />
-      <button type="submit" className="button button-primary" disabled={rename.isPending || warning !== null}>
+      <Button type="submit" variant="primary" disabled={warning !== null} isBusy={rename.isPending}>
         Rename
-      </button>
+      </Button>
       <button type="button" className="button" onClick={forget}>
         Cancel
       </button>

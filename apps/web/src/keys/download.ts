@@ -13,7 +13,7 @@ export async function download(
   // The browser reports a failed download without the node's reason, so the first byte is read before it.
   if (file !== undefined) for await (const _ of lattice.store.readFile({ store: id, file, length: 1n }));
   const link = document.createElement("a");
-  link.href = `/stores/${id}/keys/${toHex(key).replace(/../g, "%$&")}?version=${toHex(hash)}`;
-  link.download = bytesLine(key, Infinity).split("/").at(-1) || "value";
+  link.href = `/stores/${id}/keys/?key=${toHex(key)}&version=${toHex(hash)}`;
+  link.download = bytesLine(key, Infinity).split("/").at(-1)?.replace(/^\.+$/, "") || "value";
   link.click();
 }

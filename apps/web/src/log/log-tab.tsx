@@ -3,17 +3,19 @@ import { useMutation, useQuery } from "@tanstack/react-query";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { toHex } from "@lattice/model/internal/bytes";
-import { foldForSearch } from "@lattice/model/internal/fold-for-search";
 import { keys, useMemberNames } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import type { StoreMethods } from "../data/store-methods.ts";
+import { matching, useSearch } from "../data/use-search.ts";
 import { BytesField, type BytesDraft } from "../fields/bytes-field.tsx";
 import { UnsavedDraft } from "../fields/unsaved-draft.tsx";
+import { Button } from "../parts/button.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Identity } from "../parts/identity.tsx";
 import { Lead } from "../parts/lead.tsx";
 import { Loading, LoadingUntil } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
+import { SearchStatus } from "../parts/search-status.tsx";
 import { changeKept, useKept } from "../inputs/use-kept.ts";
 import { UserText } from "../parts/user-text.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
@@ -22,10 +24,12 @@ import { storeTitle } from "../stores/store-tree.ts";
 import { printableText, readBytes } from "../text/bytes-text.ts";
 import { countOf } from "../text/numbers.ts";
 import { timeText } from "../text/times.ts";
-import type { CountReply, LogEntry } from "./log-messages.ts";
+import { withEntries } from "./entry-run.ts";
+import type { CountReply, LogEntry, ReadReply } from "./log-messages.ts";
 import { useLogTail, type LogTail } from "./use-log-tail.ts";
 import "./log.css";
 
+const SEARCH_REQUEST = { reverse: true, limit: 2000 };
 const LINE_PX = 30;
 /** Distance to the end that still counts as the end. */
 const END_PX = 24;
@@ -41,16 +45,22 @@ export function LogTab({ store, id, methods }: StoreTabProps): ReactNode {
   });
   const { refetch: countAgain } = count;
   useEffect(() => void countAgain(), [tail.entries, countAgain]);
-  const shown = useMemo(() => matching(tail.entries, filter), [tail.entries, filter]);
+  const search = useSearch({
+    ...{ id, methods, method: "Read", request: SEARCH_REQUEST, text: filter, textsOf },
+    itemsOf: ({ entries }: ReadReply) => entries,
+  });
+  const found = search?.matches;
+  // The end of the log adds the matches that arrive after the search has begun.
+  const shown = useMemo(
+    () => (found ? withEntries(found.toReversed(), matching(tail.entries, filter, textsOf)) : tail.entries),
+    [found, tail.entries, filter],
+  );
   return (
     <div className="log">
       <LoadingUntil what="the log" queries={[count]} />
       <Lead
         note={
-          <span role="status">
-            {filter === "" ? "" : `${shown.length} of ${tail.entries.length} loaded entries match. `}
-            {tail.live.kind === "open" ? "" : "Not live: the node is unreachable."}
-          </span>
+          <span role="status">{tail.live.kind === "open" ? "" : "Not live: the node is unreachable."}</span>
         }
         actions={
           <input
@@ -70,7 +80,8 @@ export function LogTab({ store, id, methods }: StoreTabProps): ReactNode {
       </Lead>
       <Problem what="The log could not be read" error={tail.error} />
       {tail.live.kind === "failed" ? <Problem what="The log is not live" error={tail.live.error} /> : null}
-      {tail.isReady ? <LogLines id={id} tail={tail} entries={shown} /> : null}
+      {search && <SearchStatus search={search} count={shown.length} nouns={["entry", "entries"]} />}
+      {tail.isReady ? <LogLines id={id} tail={tail} entries={shown} isSearch={search !== undefined} /> : null}
       {!tail.isReady && tail.live.kind === "open" ? <Loading what="the entries" /> : null}
       {mayWrite ? (
         <AppendForm id={id} methods={methods} />
@@ -81,10 +92,8 @@ export function LogTab({ store, id, methods }: StoreTabProps): ReactNode {
   );
 }
 
-function matching(entries: readonly LogEntry[], filter: string): readonly LogEntry[] {
-  const wanted = foldForSearch(filter.trim());
-  if (wanted === "") return entries;
-  return entries.filter(({ content }) => foldForSearch(contentText(content)).includes(wanted));
+function textsOf({ content }: LogEntry): string[] {
+  return [contentText(content)];
 }
 
 function contentText(content: Uint8Array): string {
@@ -95,9 +104,10 @@ interface LogLinesProps {
   readonly id: string;
   readonly tail: LogTail;
   readonly entries: readonly LogEntry[];
+  readonly isSearch: boolean;
 }
 
-function LogLines({ id, tail, entries }: LogLinesProps): ReactNode {
+function LogLines({ id, tail, entries, isSearch }: LogLinesProps): ReactNode {
   const names = useMemberNames(id);
   const scroller = useRef<HTMLDivElement>(null);
   const [isAtEnd, setIsAtEnd] = useState(true);
@@ -128,7 +138,7 @@ function LogLines({ id, tail, entries }: LogLinesProps): ReactNode {
         tabIndex={0}
         onScroll={onScroll}
       >
-        {tail.hasOlder ? (
+        {tail.hasOlder && !isSearch ? (
           <button
             type="button"
             className="button log-older"
@@ -138,7 +148,7 @@ function LogLines({ id, tail, entries }: LogLinesProps): ReactNode {
             {tail.isReadingOlder ? "Reading…" : "Older entries"}
           </button>
         ) : null}
-        {entries.length === 0 ? <p className="empty">Nothing yet.</p> : null}
+        {entries.length === 0 && !isSearch ? <p className="empty">Nothing yet.</p> : null}
         <div className="log-space" style={{ height: virtualizer.getTotalSize() }}>
           {virtualizer.getVirtualItems().map(({ index, start, key }) => {
             const entry = entries[index]!;
@@ -209,9 +219,9 @@ function AppendForm({ id, methods }: { readonly id: string; readonly methods: St
       void queryClient.invalidateQueries({ queryKey: keys.store(id) });
     },
   });
-  const maySend = !append.isPending && content !== undefined && content.length > 0;
+  const hasContent = content !== undefined && content.length > 0;
   const send = (): void => {
-    if (maySend) append.mutate(draft);
+    if (hasContent && !append.isPending) append.mutate(draft);
   };
   const onSubmit = (event: FormEvent): void => {
     event.preventDefault();
@@ -226,9 +236,9 @@ function AppendForm({ id, methods }: { readonly id: string; readonly methods: St
         mistake={content === undefined ? `this is not ${draft.form}` : undefined}
         onSubmit={send}
       />
-      <button type="submit" className="button button-primary" disabled={!maySend}>
+      <Button type="submit" variant="primary" disabled={!hasContent} isBusy={append.isPending}>
         {append.isPending ? "Appending…" : "Append"}
-      </button>
+      </Button>
       <Problem what="Could not append the entry" error={append.error} />
     </form>
   );

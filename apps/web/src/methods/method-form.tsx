@@ -8,7 +8,7 @@ import { EMPTY_DRAFT, type MessageDraft } from "../fields/draft.ts";
 import { MessageForm } from "../fields/message-form.tsx";
 import { MessageView } from "../fields/message-view.tsx";
 import { parseDraft, type FieldPath } from "../fields/parse-draft.ts";
-import { Icon } from "../parts/icon.tsx";
+import { Button } from "../parts/button.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { useKept } from "../inputs/use-kept.ts";
 import { timeText } from "../text/times.ts";
@@ -61,9 +61,9 @@ export function MethodForm({ id, methods, method }: MethodFormProps): ReactNode 
           <button type="button" className="button" onClick={forget}>
             Clear
           </button>
-          <button type="submit" className="button button-primary" disabled={call.isPending}>
-            <Icon name="play" /> {verbOf(method, { isBusy: call.isPending, isOpen: streamed !== undefined })}
-          </button>
+          <Button type="submit" variant="primary" icon="play" isBusy={call.isPending}>
+            {verbOf(method, { isBusy: call.isPending, isOpen: streamed !== undefined })}
+          </Button>
         </div>
       </form>
       <Problem what={`${method.name} failed`} error={call.error} />

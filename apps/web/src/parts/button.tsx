@@ -1,11 +1,14 @@
-import type { ComponentProps, ReactNode } from "react";
+import { useRef, type ComponentProps, type MouseEvent, type ReactNode } from "react";
 import { Icon, type IconName } from "./icon.tsx";
 
 export interface ButtonProps extends ComponentProps<"button"> {
   readonly variant?: "primary" | "danger" | "quiet" | undefined;
   /** Without children, the button needs an `aria-label`. */
   readonly icon?: IconName | undefined;
-  /** Ignores presses. Unlike a disabled button, a busy one keeps the focus. */
+  /**
+   * Ignores presses. Unlike a disabled button, a busy one keeps the focus. A button that can be busy also ignores the
+   * second click of a double click, because its action may have ended by then.
+   */
   readonly isBusy?: boolean | undefined;
 }
 
@@ -18,6 +21,13 @@ export function Button({
   onClick,
   ...rest
 }: ButtonProps): ReactNode {
+  const wasPressed = useRef(false);
+  const press = (event: MouseEvent<HTMLButtonElement>): void => {
+    const isRepeated = isBusy !== undefined && wasPressed.current && event.detail > 1;
+    wasPressed.current = true;
+    if (isBusy === true || isRepeated) event.preventDefault();
+    else onClick?.(event);
+  };
   const classes = [
     "button",
     variant && `button-${variant}`,
@@ -30,7 +40,7 @@ export function Button({
       className={classes.filter(Boolean).join(" ")}
       aria-disabled={isBusy === true ? true : undefined}
       title={children === undefined ? rest["aria-label"] : undefined}
-      onClick={isBusy === true ? (event) => event.preventDefault() : onClick}
+      onClick={press}
       {...rest}
     >
       {icon === undefined ? null : <Icon name={icon} />}

@@ -1,7 +1,7 @@
 /** Shows what a revocation or a lower role would do, from the node's dry run. */
 import { useMutation } from "@tanstack/react-query";
 import type { ReactNode } from "react";
-import { daemon } from "@lattice/proto";
+import type { daemon } from "@lattice/proto";
 import { shortHex } from "@lattice/model/internal/short-form";
 import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
@@ -48,7 +48,6 @@ export function CutPreview(props: CutPreviewProps): ReactNode {
           have seen.
         </Notice>
       )}
-      <Fence reply={reply} />
     </div>
   );
 }
@@ -132,30 +131,5 @@ function Admitted({ reply, keepAdmitted, onKeepAdmitted }: CutPreviewProps): Rea
         </CheckField>
       )}
     </>
-  );
-}
-
-function Fence({ reply: { raisesFence, outdated } }: { readonly reply: daemon.RoleReply }): ReactNode {
-  const { WAITING } = daemon.MemberReadiness_Readiness;
-  const paused = outdated.filter(({ readiness }) => readiness === WAITING);
-  const unknown = outdated.filter(({ readiness }) => readiness !== WAITING);
-  if (!raisesFence && outdated.length === 0) return null;
-  return (
-    <Notice kind={outdated.length === 0 ? "note" : "warning"}>
-      {raisesFence ? <p>All members will need a newer Lattice than 0.1. This cannot be undone.</p> : null}
-      {paused.length === 0 ? null : (
-        <p>
-          Paused until they update: <strong>{memberNames(paused)}</strong>.
-        </p>
-      )}
-      {unknown.length === 0 ? null : (
-        <p>
-          Version unknown, so they may be paused: <strong>{memberNames(unknown)}</strong>.
-        </p>
-      )}
-      {outdated.length === 0 ? null : (
-        <p>A paused device shows old values, and still syncs with removed members.</p>
-      )}
-    </Notice>
   );
 }

@@ -4,7 +4,7 @@ import type { daemon } from "@lattice/proto";
 import { shortHex } from "@lattice/model/internal/short-form";
 import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
-import { reloadStores, useFormerMembers, usePeers } from "../data/queries.ts";
+import { reloadStores, usePeople } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { Identity } from "../parts/identity.tsx";
@@ -12,22 +12,33 @@ import { SelectField } from "../inputs/select-field.tsx";
 import { Ago } from "../parts/time.tsx";
 import { toastDone } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
-import { peopleOf, personIdOf, uniqueName, type Person } from "../people/people.ts";
+import { uniqueName } from "../people/people.ts";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { memberName } from "./member-name.ts";
 import { rolesUpTo } from "./roles.ts";
 
 /** A person who is gone, or one device of a person who is still a member. */
-type Former = Person<daemon.FormerMember>;
+interface Former {
+  readonly peer: Uint8Array;
+  readonly name: string;
+  readonly devices: readonly daemon.FormerMember[];
+  /** Set if the node can choose the devices by this name. */
+  readonly personName?: string | undefined;
+}
 
 export function FormerMembers({ id }: { readonly id: string }): ReactNode {
-  const former = useFormerMembers(id);
+  const withFormer = usePeople(id).filter(({ formerDevices }) => formerDevices.length > 0);
   const { isAdmin } = useStoreAccess(id);
   const [chosen, setChosen] = useState<Former>();
-  const present = new Set(usePeers(id).data?.map(personIdOf));
-  if (former.length === 0 && chosen === undefined) return null;
-  const devices = former.filter((member) => present.has(personIdOf(member)));
-  const people = peopleOf(former.filter((member) => !present.has(personIdOf(member))));
+  if (withFormer.length === 0 && chosen === undefined) return null;
+  const devices = withFormer.flatMap((person) => (person.devices.length > 0 ? person.formerDevices : []));
+  const people = withFormer
+    .filter((person) => person.devices.length === 0)
+    .map((person) => ({
+      ...person,
+      devices: person.formerDevices,
+      personName: uniqueName(person, withFormer),
+    }));
   const onReadmit = isAdmin ? setChosen : undefined;
   return (
     <>
@@ -48,12 +59,7 @@ export function FormerMembers({ id }: { readonly id: string }): ReactNode {
         ))}
       </ul>
       {chosen === undefined ? null : (
-        <ReadmitDialog
-          id={id}
-          former={chosen}
-          personName={chosen.devices.length > 1 ? uniqueName(chosen, former) : undefined}
-          onClose={() => setChosen(undefined)}
-        />
+        <ReadmitDialog id={id} former={chosen} onClose={() => setChosen(undefined)} />
       )}
     </>
   );
@@ -105,17 +111,16 @@ function Reason({ member: { reason, by } }: { readonly member: daemon.FormerMemb
 interface ReadmitDialogProps {
   readonly id: string;
   readonly former: Former;
-  /** Set if the node can choose the devices by this name. */
-  readonly personName: string | undefined;
   readonly onClose: () => void;
 }
 
-function ReadmitDialog({ id, former, personName, onClose }: ReadmitDialogProps): ReactNode {
+function ReadmitDialog({ id, former, onClose }: ReadmitDialogProps): ReactNode {
+  const { personName } = former;
   const access = useStoreAccess(id);
   const [role, setRole] = useState<string>("");
   // A device that was removed alone may be stolen, so it is never the default.
   const [member, setMember] = useState(
-    former.devices.length > 1 ? (personName ?? "") : toHex(former.devices[0].peer),
+    former.devices.length > 1 ? (personName ?? "") : toHex(former.devices[0]!.peer),
   );
   const choices = [
     {

@@ -1,11 +1,10 @@
 /** Lets this node leave a root store, unless it is the only owner. */
 import type { ReactNode } from "react";
 import { lattice } from "../connection/lattice.ts";
-import { reloadStores, usePeers } from "../data/queries.ts";
+import { reloadStores, useIsOnlyOwner } from "../data/queries.ts";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { Notice } from "../parts/notice.tsx";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { isOnlyOwner } from "./roles.ts";
 
 export interface LeaveDialogProps {
   readonly id: string;
@@ -15,8 +14,7 @@ export interface LeaveDialogProps {
 
 export function LeaveDialog({ id, title, onClose }: LeaveDialogProps): ReactNode {
   const noun = useOpenNoun();
-  const { data: peers = [] } = usePeers(id);
-  const isNeeded = isOnlyOwner(peers);
+  const isNeeded = useIsOnlyOwner(id);
   return (
     <ConfirmDialog
       title={`Leave ${title}`}

@@ -47,7 +47,6 @@ export function MemberRow({ peer, standing, personRole, actions }: MemberRowProp
           {standing === undefined ? null : (
             <span className={`badge badge-${BADGES[standing.kind]}`}>{standing.text}</span>
           )}
-          {peer.outdated === true ? <span className="badge badge-warn">needs an update</span> : null}
           {peer.forkCount === 0 ? null : <span className="badge badge-bad">split history</span>}
         </span>
         <span className="member-contact">

@@ -11,7 +11,7 @@ import { Lead } from "../parts/lead.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { useOpenDialog } from "../shell/shell-dialogs.tsx";
-import { accessOf, isClosed, isOutside } from "../stores/store-access.ts";
+import { accessOf, isClosed } from "../stores/store-access.ts";
 import { memberName } from "./member-name.ts";
 import { overallOf, type Standing } from "./standing.ts";
 
@@ -34,7 +34,7 @@ export function MembersLead(props: MembersLeadProps): ReactNode {
   });
   if (isStale)
     return <Lead note="This device's node does not answer.">The state of the members is unknown</Lead>;
-  if (status.store !== undefined && isOutside(status.store))
+  if (status.store?.outside === true)
     return (
       <Lead note="The list shows the members as it last knew them.">This device is no longer a member</Lead>
     );

@@ -3,13 +3,14 @@ import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { toHex } from "@lattice/model/internal/bytes";
 import { IS_INSPECTOR } from "../connection/inspector.ts";
-import { useKeeperPeers, usePeers, useStores, useStoreStatus } from "../data/queries.ts";
+import { useKeeperPeers, usePeers, usePeople, useStores, useStoreStatus } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { AddDeviceDialog } from "../people/add-device-dialog.tsx";
 import { HandOverDialog } from "../people/hand-over-dialog.tsx";
 import { PeopleList, type MemberAction } from "../people/people-list.tsx";
+import type { Person } from "../people/people.ts";
 import { RemoveDeviceDialog } from "../people/remove-device-dialog.tsx";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
@@ -28,7 +29,7 @@ import "./members.css";
 
 type OpenDialog =
   | { readonly kind: "link" | "add-device" }
-  | { readonly kind: Exclude<MemberAction, "why">; readonly peer: daemon.Peer };
+  | { readonly kind: Exclude<MemberAction, "why">; readonly peer: daemon.Peer; readonly person: Person };
 
 interface MembersTabProps {
   readonly id: string;
@@ -40,6 +41,7 @@ interface MembersTabProps {
 export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
   const [dialog, setDialog] = useState<OpenDialog>();
   const peers = usePeers(id);
+  const people = usePeople(id);
   const keepers = useKeeperPeers(id);
   const status = useStoreStatus(id);
   const root = rootOf(useStores().data ?? [], id) ?? store;
@@ -70,12 +72,12 @@ export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
         </Notice>
       ))}
       <PeopleList
-        peers={peers.data}
+        people={people}
         standings={standings.filter(({ peer }) => !keepers.includes(peer))}
         isKnown={isMember && error === null}
         role={role}
         isRoot={isRoot}
-        onAction={(kind, peer) => (kind === "why" ? why(peer) : setDialog({ kind, peer }))}
+        onAction={(kind, peer, person) => (kind === "why" ? why(peer) : setDialog({ kind, peer, person }))}
       />
       {isRoot ? null : (
         <p className="muted">A child store has the same members as its root. Changes apply to both.</p>
@@ -91,7 +93,13 @@ export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
       {dialog?.kind === "link" ? <LinkDialog id={id} onClose={close} /> : null}
       {dialog?.kind === "leave" ? <LeaveDialog id={id} title={storeTitle(store)} onClose={close} /> : null}
       {dialog?.kind === "role" || dialog?.kind === "remove" ? (
-        <RoleDialog id={id} peer={dialog.peer} isRevocation={dialog.kind === "remove"} onClose={close} />
+        <RoleDialog
+          id={id}
+          peer={dialog.peer}
+          person={dialog.person}
+          isRevocation={dialog.kind === "remove"}
+          onClose={close}
+        />
       ) : null}
       {dialog?.kind === "add-device" ? (
         <AddDeviceDialog
@@ -102,9 +110,11 @@ export function MembersTab({ id, store, item }: MembersTabProps): ReactNode {
         />
       ) : null}
       {dialog?.kind === "remove-device" ? (
-        <RemoveDeviceDialog id={id} peer={dialog.peer} onClose={close} />
+        <RemoveDeviceDialog id={id} peer={dialog.peer} person={dialog.person} onClose={close} />
       ) : null}
-      {dialog?.kind === "hand-over" ? <HandOverDialog id={id} peer={dialog.peer} onClose={close} /> : null}
+      {dialog?.kind === "hand-over" ? (
+        <HandOverDialog id={id} peer={dialog.peer} person={dialog.person} onClose={close} />
+      ) : null}
       {item === undefined ? null : (
         <WhyDialog
           key={item}

@@ -8,7 +8,7 @@ import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { Notice } from "../parts/notice.tsx";
 import { SelectField } from "../inputs/select-field.tsx";
 import { toastDone } from "../parts/toast.ts";
-import { personOf } from "../people/people.ts";
+import type { Person } from "../people/people.ts";
 import { usePreview } from "../people/use-preview.tsx";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
@@ -22,12 +22,13 @@ export interface RoleDialogProps {
   readonly id: string;
   /** The device of the person that has the highest role. */
   readonly peer: daemon.Peer;
+  readonly person: Person;
   /** Removes the member, instead of asking for a role. */
   readonly isRevocation: boolean;
   readonly onClose: () => void;
 }
 
-export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDialogProps): ReactNode {
+export function RoleDialog({ id, peer: opened, person, isRevocation, onClose }: RoleDialogProps): ReactNode {
   const noun = useOpenNoun();
   // Whether a change cuts writes depends on the role that the member has now.
   const peer = usePeers(id).data?.find((each) => toHex(each.peer) === toHex(opened.peer)) ?? opened;
@@ -64,7 +65,7 @@ export function RoleDialog({ id, peer: opened, isRevocation, onClose }: RoleDial
     dryRun: (given) => send(true, given),
     whyPhrase: "This device does not rank high enough for this change.",
   });
-  const name = memberName(personOf(peer));
+  const name = memberName(person);
   const whose = peer.self && peer.person === undefined ? "this device" : name;
   const confirm = async (): Promise<void> => {
     const done = await send(false, phrase);

@@ -106,7 +106,7 @@ function risksOf({ receipts, floatingCount, warnings }: daemon.StoreStatus): str
     ),
     ...(receipts?.uncounted === true ? ["Some files or child stores may exist only on this device"] : []),
     ...counted(floatingCount, "write").map((changes) => `This device holds back ${changes}`),
-    ...(warnings.length > 0 ? ["Members may not see each other's new writes"] : []),
+    ...(warnings.length > 0 ? ["This device has a warning about this store"] : []),
   ];
 }
 

@@ -1,19 +1,16 @@
-/** Shows an invite for another device of this person. If the store or the person is not ready for it, that comes first. */
+/** Shows an invite for another device of this person. If the person has no name, that comes first. */
 import { useMutation } from "@tanstack/react-query";
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { lattice } from "../connection/lattice.ts";
-import { keys, reloadStores, useNodeStatus } from "../data/queries.ts";
+import { keys, useNodeStatus } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { TextField } from "../inputs/text-field.tsx";
 import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
-import { Lead } from "../parts/lead.tsx";
 import { Loading } from "../parts/loading.tsx";
 import { Problem } from "../parts/notice.tsx";
 import { MadeInvite } from "../peers/made-invite.tsx";
-import { isEverybodyReady, UpgradePlan, useUpgradePlan } from "../settings/upgrade-plan.tsx";
-import { useStoreAccess } from "../stores/store-access.ts";
 import { renamePerson } from "./rename-person.ts";
 
 interface AddDeviceDialogProps {
@@ -26,19 +23,11 @@ interface AddDeviceDialogProps {
 }
 
 export function AddDeviceDialog({ id, title, person, onClose }: AddDeviceDialogProps): ReactNode {
-  const hasPeople = person !== undefined;
   // A person without a name has that of its first device, which would give "laptop (phone)".
   const hasName = (useNodeStatus().data?.person?.name ?? "") !== "" || person?.name !== person?.device;
-  const isReady = hasPeople && hasName;
   return (
-    <Dialog title={`Add a device to ${title}`} onClose={onClose} wide={isReady}>
-      {!hasPeople ? (
-        <UpgradeFirst id={id} onClose={onClose} />
-      ) : !hasName ? (
-        <NameFirst onClose={onClose} />
-      ) : (
-        <DeviceInvite id={id} onClose={onClose} />
-      )}
+    <Dialog title={`Add a device to ${title}`} onClose={onClose} wide={hasName}>
+      {hasName ? <DeviceInvite id={id} onClose={onClose} /> : <NameFirst onClose={onClose} />}
     </Dialog>
   );
 }
@@ -55,36 +44,6 @@ function DeviceInvite({ id, onClose }: StepProps): ReactNode {
   if (data !== undefined) return <MadeInvite id={id} invite={data} isForDevice onClose={onClose} />;
   if (error === null) return <Loading what="the link" />;
   return <Problem what="Could not create the link" error={error} onRetry={() => mutate()} />;
-}
-
-function UpgradeFirst({ id, onClose }: StepProps): ReactNode {
-  const { isAdmin } = useStoreAccess(id);
-  const { data: plan, error } = useUpgradePlan(id, isAdmin);
-  const [isAccepted, setAccepted] = useState(false);
-  const upgrade = useMutation({ mutationFn: () => lattice.store.upgrade({ store: id }).then(reloadStores) });
-  const note = isAdmin
-    ? "Every member's software must then support it. This cannot be undone."
-    : "Ask an admin to choose Upgrade under Settings. Then you can add your devices yourself.";
-  return (
-    <form onSubmit={submitting(() => upgrade.mutate())}>
-      <Lead note={note}>This store needs an upgrade first</Lead>
-      {plan === undefined ? null : <UpgradePlan plan={plan} isAccepted={isAccepted} onAccept={setAccepted} />}
-      <Problem error={upgrade.error ?? error} />
-      <div className="form-end">
-        <Button onClick={onClose}>Cancel</Button>
-        {isAdmin ? (
-          <Button
-            type="submit"
-            variant="primary"
-            disabled={plan === undefined || !(isAccepted || isEverybodyReady(plan))}
-            isBusy={upgrade.isPending}
-          >
-            Upgrade and continue
-          </Button>
-        ) : null}
-      </div>
-    </form>
-  );
 }
 
 export function NameFirst({ onClose }: Pick<StepProps, "onClose">): ReactNode {

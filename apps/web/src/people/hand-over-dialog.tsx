@@ -11,20 +11,21 @@ import { UserText } from "../parts/user-text.tsx";
 import { Warnings } from "../peers/cut-preview.tsx";
 import { memberName } from "../peers/member-name.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { personOf } from "./people.ts";
+import type { Person } from "./people.ts";
 import { usePreview } from "./use-preview.tsx";
 
 interface HandOverDialogProps {
   readonly id: string;
   /** Any device of the next owner. */
   readonly peer: daemon.Peer;
+  readonly person: Person;
   readonly onClose: () => void;
 }
 
-export function HandOverDialog({ id, peer, onClose }: HandOverDialogProps): ReactNode {
+export function HandOverDialog({ id, peer, person, onClose }: HandOverDialogProps): ReactNode {
   const noun = useOpenNoun();
   const member = toHex(peer.peer);
-  const name = memberName(personOf(peer));
+  const name = memberName(person);
   const { reply, isCurrent, phrase, status } = usePreview({
     id,
     inputs: ["hand-over", member],

@@ -6,15 +6,15 @@ import { Identity } from "../parts/identity.tsx";
 import { Menu, type MenuProps } from "../parts/menu.tsx";
 import { memberName } from "../peers/member-name.ts";
 import { MemberRow } from "../peers/member-row.tsx";
-import { highestRole, isAtLeast, isOnlyOwningPerson } from "../peers/roles.ts";
+import { isAtLeast } from "../peers/roles.ts";
 import type { Standing } from "../peers/standing.ts";
 import { countOf } from "../text/numbers.ts";
-import { isOwn, peopleOf, type Person } from "./people.ts";
+import type { Person } from "./people.ts";
 
 export type MemberAction = "why" | "role" | "remove" | "remove-device" | "hand-over" | "leave";
 
 interface PeopleListProps {
-  readonly peers: readonly daemon.Peer[];
+  readonly people: readonly Person[];
   /** The other devices, problems first. */
   readonly standings: readonly Standing[];
   /** Whether the standings are up to date. */
@@ -22,24 +22,28 @@ interface PeopleListProps {
   /** The role of this device; empty if it is not a member. */
   readonly role: string;
   readonly isRoot: boolean;
-  readonly onAction: (action: MemberAction, peer: daemon.Peer) => void;
+  readonly onAction: (action: MemberAction, peer: daemon.Peer, person: Person) => void;
 }
 
 export function PeopleList(props: PeopleListProps): ReactNode {
-  const { peers, standings, isKnown } = props;
-  const people = peopleOf([...standings.map(({ peer }) => peer), ...peers.filter(({ self }) => self)]);
-  const standingOf = new Map(isKnown ? standings.map((standing) => [standing.peer, standing]) : []);
+  const { people, standings, isKnown } = props;
+  const byKey = new Map(isKnown ? standings.map((standing) => [toHex(standing.peer.peer), standing]) : []);
+  const standingOf = ({ peer }: daemon.Peer): Standing | undefined => byKey.get(toHex(peer));
   return (
     <ul className="rows" aria-label="Members">
-      {people.map((person) => {
-        const [first] = person.devices;
+      {inOrderOf(standings, people).map((person) => {
+        const first = person.devices[0]!;
         if (!showsDevices(person))
           return (
             <MemberRow
               key={toHex(person.peer)}
               peer={first}
-              standing={standingOf.get(first)}
-              actions={[...check(first, props), ...personActions(person, props), ...leave(first, props)]}
+              standing={standingOf(first)}
+              actions={[
+                ...check(first, person, props),
+                ...personActions(person, props),
+                ...leave(first, person, props),
+              ]}
             />
           );
         return (
@@ -50,9 +54,13 @@ export function PeopleList(props: PeopleListProps): ReactNode {
                 <MemberRow
                   key={toHex(peer.peer)}
                   peer={peer}
-                  personRole={highestRole(person.devices)}
-                  standing={standingOf.get(peer)}
-                  actions={[...check(peer, props), ...remove(peer, person, props), ...leave(peer, props)]}
+                  personRole={person.role}
+                  standing={standingOf(peer)}
+                  actions={[
+                    ...check(peer, person, props),
+                    ...remove(peer, person, props),
+                    ...leave(peer, person, props),
+                  ]}
                 />
               ))}
             </ul>
@@ -63,29 +71,39 @@ export function PeopleList(props: PeopleListProps): ReactNode {
   );
 }
 
+/** Returns the present people. Each has the place of its first device, and this device comes last. */
+function inOrderOf(standings: readonly Standing[], people: readonly Person[]): Person[] {
+  const places = new Map(standings.map(({ peer }, at) => [toHex(peer.peer), at]));
+  const byPlace = (a: daemon.Peer, b: daemon.Peer): number =>
+    (places.get(toHex(a.peer)) ?? places.size) - (places.get(toHex(b.peer)) ?? places.size);
+  return people
+    .filter(({ devices }) => devices.length > 0)
+    .map((person) => ({ ...person, devices: person.devices.toSorted(byPlace) }))
+    .sort((a, b) => byPlace(a.devices[0]!, b.devices[0]!));
+}
+
 /** Another person who has only ever had one device needs only one row. */
-function showsDevices({ name, devices }: Person): boolean {
-  const [first] = devices;
-  return first.person !== undefined && (devices.length > 1 || first.person.own || first.name !== name);
+function showsDevices({ name, devices, own }: Person): boolean {
+  const first = devices[0]!;
+  return first.person !== undefined && (devices.length > 1 || own || first.name !== name);
 }
 
 type Actions = MenuProps["items"];
 
 function PersonRow({ person, actions }: { readonly person: Person; readonly actions: Actions }): ReactNode {
-  const [first] = person.devices;
   return (
     <div className="row member-row">
       <span className="row-main">
-        <Identity publicKey={person.peer} name={person.name} isSelf={isOwn(first)} />
+        <Identity publicKey={person.peer} name={person.name} isSelf={person.own} />
       </span>
       <span className="row-meta member-facts">
         <span className="member-copy">
-          {isOwn(first) && first.person?.hasPhrase === false ? (
+          {person.own && person.devices[0]!.person?.hasPhrase === false ? (
             <span className="badge badge-plain">no recovery phrase</span>
           ) : null}
         </span>
         <span className="member-contact">{countOf(person.devices.length, "device")}</span>
-        <span className="member-role">{highestRole(person.devices)}</span>
+        <span className="member-role">{person.role}</span>
       </span>
       <span className="row-actions">
         <Menu label={`Actions for ${memberName(person)}`} items={actions} />
@@ -94,42 +112,43 @@ function PersonRow({ person, actions }: { readonly person: Person; readonly acti
   );
 }
 
-function personActions({ devices }: Person, props: PeopleListProps): Actions {
-  const { peers, role, onAction } = props;
+function personActions(person: Person, props: PeopleListProps): Actions {
+  const { role, onAction } = props;
+  const { devices } = person;
   if (role === "") return [];
   const peer =
-    devices.find(({ self }) => self) ?? devices.find((each) => each.role === highestRole(devices))!;
-  const changeRole = { label: "Change role", onSelect: () => onAction("role", peer) };
-  if (isOwn(peer)) return [isAtLeast(role, "writer") && !isOnlyOwningPerson(peers) && changeRole];
-  const mayChange = devices.every(({ outranked }) => outranked) || mayUsePhrase(highestRole(devices), props);
+    devices.find(({ self }) => self) ?? devices.find((each) => each.role === person.role) ?? devices[0]!;
+  const select = (action: MemberAction) => (): void => onAction(action, peer, person);
+  const changeRole = { label: "Change role", onSelect: select("role") };
+  if (person.own) return [isAtLeast(role, "writer") && !person.onlyOwner && changeRole];
+  const mayChange = devices.every(({ outranked }) => outranked) || mayUsePhrase(person, props);
   return [
     mayChange && changeRole,
-    role === "owner" &&
-      peer.person !== undefined && { label: "Hand over", onSelect: () => onAction("hand-over", peer) },
-    mayChange && { label: "Remove", isDangerous: true, onSelect: () => onAction("remove", peer) },
+    role === "owner" && peer.person !== undefined && { label: "Hand over", onSelect: select("hand-over") },
+    mayChange && { label: "Remove", isDangerous: true, onSelect: select("remove") },
   ];
 }
 
-function check(peer: daemon.Peer, { role, onAction }: PeopleListProps): Actions {
-  return [role !== "" && !peer.self && { label: "Check the sync", onSelect: () => onAction("why", peer) }];
+function check(peer: daemon.Peer, person: Person, { role, onAction }: PeopleListProps): Actions {
+  const onSelect = (): void => onAction("why", peer, person);
+  return [role !== "" && !peer.self && { label: "Check the sync", onSelect }];
 }
 
-function remove(peer: daemon.Peer, { devices }: Person, props: PeopleListProps): Actions {
+function remove(peer: daemon.Peer, person: Person, props: PeopleListProps): Actions {
   if (props.role === "" || peer.self) return [];
   // The dialog explains what to do about an older device of one's own, even without a phrase.
-  const isOffered =
-    isOwn(peer) || peer.person?.removable === true || mayUsePhrase(highestRole(devices), props);
-  const onSelect = (): void => props.onAction("remove-device", peer);
+  const isOffered = person.own || peer.person?.removable === true || mayUsePhrase(person, props);
+  const onSelect = (): void => props.onAction("remove-device", peer, person);
   return [isOffered && { label: "Remove the device", isDangerous: true, onSelect }];
 }
 
-function leave(peer: daemon.Peer, { role, isRoot, onAction }: PeopleListProps): Actions {
-  const onSelect = (): void => onAction("leave", peer);
+function leave(peer: daemon.Peer, person: Person, { role, isRoot, onAction }: PeopleListProps): Actions {
+  const onSelect = (): void => onAction("leave", peer, person);
   return [peer.self && isRoot && role !== "" && { label: "Leave", isDangerous: true, onSelect }];
 }
 
 /** The recovery key may outrank a member of the same role that this device does not outrank. The node decides. */
-function mayUsePhrase(theirRole: string, { peers, role }: PeopleListProps): boolean {
-  const hasPhrase = peers.some(({ self, person }) => self && person?.hasPhrase === true);
-  return hasPhrase && isAtLeast(role, "admin") && isAtLeast(role, theirRole);
+function mayUsePhrase(other: Person, { people, role }: PeopleListProps): boolean {
+  const hasPhrase = people.find(({ own }) => own)?.devices[0]?.person?.hasPhrase === true;
+  return hasPhrase && isAtLeast(role, "admin") && isAtLeast(role, other.role);
 }

@@ -6,7 +6,7 @@
 import { LatticeError, toHex } from "@lattice/model";
 import { useState, type FormEvent, type ReactNode } from "react";
 import { lattice } from "../connection/lattice.ts";
-import { reloadStores, useAccount, useNodeStatus, useStores } from "../data/queries.ts";
+import { reloadStores, useAccount, useNodeStatus } from "../data/queries.ts";
 import { TextField } from "../inputs/text-field.tsx";
 import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
@@ -62,7 +62,7 @@ export function PhraseDialog({ isKnown, onClose }: PhraseDialogProps): ReactNode
           onSubmit={draw}
           other={<Button onClick={() => setStep({ kind: "enter" })}>I already have a phrase</Button>}
         >
-          <Explanation isReplacing={isReplacing} isUnsaved={isUnsaved} />
+          <Explanation isReplacing={isReplacing} />
           <TextField
             label="Your name"
             value={name}
@@ -96,14 +96,7 @@ async function hasPhraseInStores(): Promise<boolean> {
   return lists.some(({ peers }) => peers.some(({ self, person }) => self && person?.hasPhrase === true));
 }
 
-interface ExplanationProps {
-  readonly isReplacing: boolean;
-  /** The phrase came with the account, so it covers the account's teams already. */
-  readonly isUnsaved: boolean;
-}
-
-function Explanation({ isReplacing, isUnsaved }: ExplanationProps): ReactNode {
-  const hasStores = (useStores().data?.length ?? 0) > 0;
+function Explanation({ isReplacing }: { readonly isReplacing: boolean }): ReactNode {
   return (
     <>
       <p>
@@ -111,11 +104,10 @@ function Explanation({ isReplacing, isUnsaved }: ExplanationProps): ReactNode {
         return to your teams after you have lost all devices. It holds no data: that comes from a keeper, a
         backup or another member.
       </p>
-      {isReplacing || (hasStores && !isUnsaved) ? (
+      {isReplacing ? (
         <Notice kind="warning">
-          {isReplacing
-            ? "Keep your old phrase: the stores that use it still need it. To end it there too, run “lattice person replace-phrase”."
-            : "It protects an older store only after an admin has upgraded that."}
+          Keep your old phrase: the stores that use it still need it. To end it there too, run “lattice
+          account new-phrase --phrase”.
         </Notice>
       ) : null}
     </>

@@ -1,4 +1,4 @@
-/** Offers a recovery phrase until the person has one, or declines in this browser. */
+/** Offers a recovery phrase until the person has seen one, or declines in this browser. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { toHex } from "@lattice/model/internal/bytes";
@@ -15,7 +15,8 @@ export function PhraseOffer({ status }: { readonly status: daemon.NodeStatus }):
   // Another node may use this address later.
   const node = toHex(status.publicKey);
   const [declinedFor, setDeclinedFor] = useState(readDeclined);
-  if (declinedFor === node || status.person?.hasPhrase === true || isOtherDevice()) return null;
+  const knowsPhrase = status.person?.hasPhrase === true && status.person.phraseUnseen !== true;
+  if (declinedFor === node || knowsPhrase || isOtherDevice()) return null;
   const decline = (): void => {
     setDeclinedFor(node);
     toast({ text: "You can set up a recovery phrase later, under You at the end of this page." });

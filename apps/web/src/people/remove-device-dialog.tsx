@@ -4,7 +4,7 @@ import type { daemon } from "@lattice/proto";
 import { toHex } from "@lattice/model/internal/bytes";
 import { IS_INSPECTOR } from "../connection/inspector.ts";
 import { lattice } from "../connection/lattice.ts";
-import { reloadStores, useAccount, usePeers } from "../data/queries.ts";
+import { reloadStores, useAccount, usePeople } from "../data/queries.ts";
 import { CheckField } from "../inputs/check-field.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { toastDone } from "../parts/toast.ts";
@@ -13,16 +13,17 @@ import { AtRisk, SinceField, sinceMsOf } from "../peers/cut-fields.tsx";
 import { CutPreview, Warnings } from "../peers/cut-preview.tsx";
 import { memberName } from "../peers/member-name.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { isOwn, personIdOf } from "./people.ts";
+import type { Person } from "./people.ts";
 import { usePreview } from "./use-preview.tsx";
 
 interface RemoveDeviceDialogProps {
   readonly id: string;
   readonly peer: daemon.Peer;
+  readonly person: Person;
   readonly onClose: () => void;
 }
 
-export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProps): ReactNode {
+export function RemoveDeviceDialog({ id, peer, person, onClose }: RemoveDeviceDialogProps): ReactNode {
   const noun = useOpenNoun();
   const device = toHex(peer.peer);
   const [since, setSince] = useState<string>();
@@ -48,11 +49,12 @@ export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProp
     inputs: ["device", device, sinceMs, keep],
     isEnabled: sinceMs !== undefined,
     dryRun: (given) => send(true, given),
-    whyPhrase: isOwn(peer) ? "That device is older than this one." : "That device ranks above this one.",
+    whyPhrase: person.own ? "That device is older than this one." : "That device ranks above this one.",
   });
-  const added = (usePeers(id).data ?? []).filter(
+  // The person can add a device while the dialog is open.
+  const { devices } = usePeople(id).find((each) => toHex(each.peer) === toHex(person.peer)) ?? person;
+  const added = devices.filter(
     (other) =>
-      personIdOf(other) === personIdOf(peer) &&
       toHex(other.peer) !== device &&
       !other.self &&
       (keep.includes(toHex(other.peer)) || reply?.devices.includes(other.name) === true),
@@ -78,7 +80,7 @@ export function RemoveDeviceDialog({ id, peer, onClose }: RemoveDeviceDialogProp
         has.
         {isInAccount
           ? ` To remove it from all your teams, ${IS_INSPECTOR ? "use the app" : "run “lattice account remove-device”"} instead.`
-          : isOwn(peer)
+          : person.own
             ? " If it has other stores of yours, remove it there too."
             : null}
       </p>

@@ -12,13 +12,6 @@ export const STORE_VIEWS = [
 
 export type StoreView = (typeof STORE_VIEWS)[number];
 
-/** Keeps the bookmarks of earlier releases working. */
-const RENAMED_VIEWS: ReadonlyMap<string, StoreView> = new Map([
-  ["keys", "data"],
-  ["log", "data"],
-  ["convergence", "members"],
-]);
-
 export interface StoreRoute {
   readonly page: "store";
   /** Id in hex. */
@@ -53,7 +46,7 @@ export function parseRoute(path: string): Route {
 function storeRoute([id = "", name = "data", item, ...more]: readonly string[]): Route | undefined {
   // Apps and the command write an id with dashes.
   const store = id.replaceAll("-", "");
-  const view = STORE_VIEWS.find((known) => known === name) ?? RENAMED_VIEWS.get(name);
+  const view = STORE_VIEWS.find((known) => known === name);
   if (!/^[0-9a-f]{2,}$/.test(store) || view === undefined || more.length > 0) return undefined;
   try {
     return { page: "store", store, view, item: item === undefined ? undefined : decodeURIComponent(item) };

@@ -4,7 +4,7 @@ import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
-import { keys, reloadStores, useStoreStatus } from "../data/queries.ts";
+import { keys, reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { LoadingUntil } from "../parts/loading.tsx";
@@ -30,10 +30,7 @@ interface FileSpaceProps {
 
 export function FileSpace({ store, diskBytes }: FileSpaceProps): ReactNode {
   const noun = useOpenNoun();
-  // A team keeps its files in the child store with its data.
-  const id = toHex(store.dataId ?? store.id);
-  const dataStatus = useStoreStatus(id);
-  const dataBytes = store.dataId === undefined ? 0n : (dataStatus.data?.diskBytes ?? 0n);
+  const id = toHex(store.id);
   const query = useQuery({
     queryKey: [...keys.store(id), "space"],
     queryFn: ({ signal }) => lattice.store.listFiles({ store: id, limit: 1 }, { signal }),
@@ -44,13 +41,13 @@ export function FileSpace({ store, diskBytes }: FileSpaceProps): ReactNode {
     <SettingGroup title="Files and space">
       <Setting
         name="On this device"
-        help={`The ${noun} takes ${sizeText(diskBytes + dataBytes)}. ${files === undefined ? "" : filesText(files)}`}
+        help={`The ${noun} takes ${sizeText(diskBytes)}. ${files === undefined ? "" : filesText(files)}`}
       >
-        <LoadingUntil what="the files" queries={[query, dataStatus]} />
+        <LoadingUntil what="the files" queries={[query]} />
         {files === undefined ? <Problem error={error} onRetry={() => void refetch()} /> : null}
         {files?.problem ? <Notice kind="warning">{files.problem}</Notice> : null}
       </Setting>
-      {files && <FetchMode store={store} saved={files.fetch} />}
+      {files && <FetchMode id={id} saved={files.fetch} />}
       {files && <Freeing id={id} files={files} />}
     </SettingGroup>
   );
@@ -62,15 +59,9 @@ function filesText({ fileCount, hereCount, onlyHereCount, storedSize }: daemon.L
   return `Of that, files take ${sizeText(storedSize)}: ${countText(hereCount)} of ${countOf(fileCount, "file")} here${onlyHere}.`;
 }
 
-function FetchMode({ store, saved }: { readonly store: daemon.Store; readonly saved: string }): ReactNode {
+function FetchMode({ id, saved }: { readonly id: string; readonly saved: string }): ReactNode {
   const save = useMutation({
-    mutationFn: async (fetch: string): Promise<void> => {
-      await lattice.store.setFileFetching({ store: toHex(store.id), fetch });
-      // The CLI may have set a mode on the store with the team's data, which overrides the root's. So both are set.
-      if (store.dataId !== undefined)
-        await lattice.store.setFileFetching({ store: toHex(store.dataId), fetch });
-      await reloadStores();
-    },
+    mutationFn: (fetch: string) => lattice.store.setFileFetching({ store: id, fetch }).then(reloadStores),
   });
   return (
     <Setting

@@ -7,23 +7,28 @@ import type { daemon } from "@lattice/proto";
 import type { Imported } from "@lattice/rpc/backup";
 import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
+import { isOtherDevice } from "../connection/other-device.ts";
 import { reloadStores, useNodeStatus, useStores } from "../data/queries.ts";
 import { describeMethods } from "../data/store-methods.ts";
 import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { Time } from "../parts/time.tsx";
-import { toast } from "../parts/toast.ts";
+import { closeToast, toast, useToast } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
+import { PhraseField } from "../people/phrase-field.tsx";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
 import { accessOf } from "../stores/store-access.ts";
 import { storeTitle } from "../stores/store-tree.ts";
 import { countOf } from "../text/numbers.ts";
+import { sentence } from "../text/sentence.ts";
 import { checkBackup, importBackup, isBackup, type Reading } from "./import-file.ts";
 import { checkKeys, importKeys, type CheckedKeys } from "./import-keys.ts";
 import { KeyChanges } from "./key-changes.tsx";
 import "./settings.css";
+
+const STOPPED = "The import stopped, and a part may be imported. Import the file again to complete it.";
 
 export interface ImportDialogProps {
   /** Without a store, it takes only backups. */
@@ -36,6 +41,7 @@ type Checked = { readonly file: File; readonly header: daemon.ExportHeader } | C
 export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
   const fieldId = useId();
   const [share, setShare] = useState(0);
+  const [phrase, setPhrase] = useState("");
   const running = useRef<AbortController>(undefined);
   useEffect(() => () => running.current?.abort(), []);
   const begin = (): Reading => {
@@ -44,32 +50,49 @@ export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
     return { signal: running.current.signal, onProgress: setShare };
   };
   const check = useMutation({ mutationFn: (file: File) => checkFile(file, store, begin()) });
+  const backup = useBackup(
+    check.data !== undefined && "header" in check.data ? check.data.header : undefined,
+  );
+  // The import changes what this device has, and the form must not change while it runs or after it has failed.
+  const [hasAsked, setHasAsked] = useState(false);
+  const asksPhrase = (hasAsked || backup?.needsPhrase === true) && !isOtherDevice();
+  const notice = useToast();
   const write = useMutation({
+    // The cache must not keep the phrase after the dialog closes.
+    gcTime: 0,
     mutationFn: async (checked: Checked): Promise<Imported | undefined> => {
-      if ("header" in checked) return await importBackup(checked.file, begin());
+      if ("header" in checked) {
+        setHasAsked(asksPhrase);
+        const restoring = { phrase: asksPhrase ? phrase.trim() : "", isNew: backup?.isNew === true };
+        return await importBackup(checked.file, { ...begin(), ...restoring });
+      }
       await importKeys(checked, begin());
       onClose();
       return undefined;
     },
     onError: (_error, checked) => {
       // An import of keys has its own notice, with Undo.
-      if ("header" in checked && running.current?.signal.aborted === true)
-        toast({
-          text: "The import stopped, and a part may be imported. Import the file again to complete it.",
-        });
+      if ("header" in checked && running.current?.signal.aborted === true) toast({ text: STOPPED });
+    },
+    onSuccess: () => {
+      if (notice?.text === STOPPED) closeToast(notice.id);
     },
     onSettled: reloadStores,
   });
   const choose = (file: File | undefined): void => {
     write.reset();
+    setHasAsked(false);
     if (file === undefined) check.reset();
     else check.mutate(file);
+  };
+  const submit = (): void => {
+    if (check.data !== undefined && !write.isPending) write.mutate(check.data);
   };
   const title = store === undefined ? "Restore a backup" : "Import";
   if (write.data !== undefined)
     return (
       <Dialog title={title} onClose={onClose}>
-        <Restored imported={write.data} onClose={onClose} />
+        <Restored imported={write.data} onNext={() => choose(undefined)} onClose={onClose} />
       </Dialog>
     );
   return (
@@ -97,10 +120,25 @@ export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
           </p>
         </div>
         {check.data === undefined ? null : "header" in check.data ? (
-          <BackupSummary header={check.data.header} store={store} isFixed={!write.isIdle} />
+          <BackupSummary backup={backup!} store={store} />
         ) : (
           <KeyChanges keys={check.data.preview} repeatCount={check.data.overriddenLines.size} />
         )}
+        {backup?.needsPhrase === true && isOtherDevice() ? (
+          <Notice kind="warning">
+            Another device made this backup. To enter its recovery phrase, open the page on the node’s own
+            machine.
+          </Notice>
+        ) : null}
+        {asksPhrase ? (
+          <div>
+            <p>
+              Enter your recovery phrase to make this device yours. Without it, a device that is not a member
+              cannot write to the store, and an encrypted store stays locked.
+            </p>
+            <PhraseField value={phrase} onChange={setPhrase} onEnter={submit} readOnly={write.isPending} />
+          </div>
+        ) : null}
         {check.isPending || write.isPending ? (
           <label className="field">
             {check.isPending ? "Checking the file…" : "Importing…"}
@@ -115,7 +153,7 @@ export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
             variant="primary"
             disabled={check.data === undefined}
             isBusy={write.isPending}
-            onClick={() => write.mutate(check.data!)}
+            onClick={submit}
           >
             Import
           </Button>
@@ -128,8 +166,7 @@ export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
 async function checkFile(file: File, store: daemon.Store | undefined, reading: Reading): Promise<Checked> {
   if (store === undefined || (await isBackup(file)))
     return { file, header: await checkBackup(file, reading) };
-  // A team keeps its keys in a child store.
-  const id = toHex(store.dataId ?? store.id);
+  const id = toHex(store.id);
   const methods = await describeMethods(lattice, id, reading.signal);
   if (methods.service !== "lattice.kvstore.v1.KvStore")
     throw new LatticeError(
@@ -144,24 +181,39 @@ async function checkFile(file: File, store: daemon.Store | undefined, reading: R
   return await checkKeys({ file, id, methods }, reading);
 }
 
-interface BackupSummaryProps {
+interface Backup {
   readonly header: daemon.ExportHeader;
-  readonly store: daemon.Store | undefined;
-  /** The import has begun, so the advice on what to do first comes too late. */
-  readonly isFixed: boolean;
+  /** The hashes of the geneses of its stores. */
+  readonly hashes: readonly string[];
+  /** This device's copy of the first store. */
+  readonly copy: daemon.Store | undefined;
+  readonly isNew: boolean;
+  readonly needsPhrase: boolean;
 }
 
-function BackupSummary({ header, store, isFixed }: BackupSummaryProps): ReactNode {
-  const { stores, exporter, createdMs, missing } = header;
-  const hashes = stores.map(({ genesis }) => toHex(sha256(genesis)));
+/** Compares a backup with what this device has. */
+function useBackup(header: daemon.ExportHeader | undefined): Backup | undefined {
   const known = useStores().data;
-  const copy = known?.find(({ genesisHash }) => toHex(genesisHash) === hashes[0]);
-  // The file of an encrypted store does not show its name.
-  const name = stores[0]!.name || copy?.name || "an encrypted or unnamed store";
-  const isNew = known !== undefined && copy === undefined;
   const self = useNodeStatus().data?.publicKey;
+  if (header === undefined) return undefined;
+  const hashes = header.stores.map(({ genesis }) => toHex(sha256(genesis)));
+  const copy = known?.find(({ genesisHash }) => toHex(genesisHash) === hashes[0]);
+  const isNew = known !== undefined && copy === undefined;
+  const isForeign = self !== undefined && toHex(self) !== toHex(header.exporter);
+  return { header, hashes, copy, isNew, needsPhrase: (isNew && isForeign) || copy?.locked === true };
+}
+
+interface BackupSummaryProps {
+  readonly backup: Backup;
+  readonly store: daemon.Store | undefined;
+}
+
+function BackupSummary({ backup: { header, hashes, copy }, store }: BackupSummaryProps): ReactNode {
+  const { stores, createdMs, missing } = header;
+  // The file of a team shows no names, so the store with its data looks like any child store.
+  const name = stores[0]!.name || copy?.name || "a team or an unnamed store";
+  const childCount = stores[0]!.name === "" ? 0 : stores.length - 1;
   const isOfAnother = store !== undefined && !hashes.includes(toHex(store.genesisHash));
-  const isForeign = isNew && self !== undefined && toHex(self) !== toHex(exporter);
   return (
     <>
       <p role="status">
@@ -169,7 +221,7 @@ function BackupSummary({ header, store, isFixed }: BackupSummaryProps): ReactNod
         <strong>
           <UserText text={name} />
         </strong>
-        {stores.length > 1 ? ` and ${countOf(stores.length - 1, "child store")}` : ""}, from{" "}
+        {childCount > 0 ? ` and ${countOf(childCount, "child store")}` : ""}, from{" "}
         <Time ms={Number(createdMs)} />. An import adds what this device lacks. It does not undo later writes.
       </p>
       {isOfAnother ? (
@@ -182,44 +234,47 @@ function BackupSummary({ header, store, isFixed }: BackupSummaryProps): ReactNod
           It lacks <UserText text={text} />.
         </Notice>
       ))}
-      {isForeign && !isFixed ? (
-        <Notice kind="warning">
-          Another device made this backup. Unless this device is a member, it cannot write to the store, and
-          cannot read an encrypted one, such as a team. To replace a lost device, run{" "}
-          <code>lattice store import FILE --phrase</code> instead. If you have no recovery phrase, first run{" "}
-          <code>lattice node identity import FILE</code> on an empty data directory.
-        </Notice>
-      ) : null}
     </>
   );
 }
 
 function Restored({
   imported,
+  onNext,
   onClose,
 }: {
   readonly imported: Imported;
+  readonly onNext: () => void;
   readonly onClose: () => void;
 }): ReactNode {
   const { store, newCount, warnings } = imported;
+  const isAccount = store.ofAccount === true;
   const open = (): void => {
     onClose();
-    navigate(storePath(toHex(store.id)));
+    navigate(isAccount ? "/" : storePath(toHex(store.id)));
   };
   return (
     <div className="stack">
-      <Notice kind="success">
-        Imported the backup of <UserText text={storeTitle(store)} />:{" "}
-        {newCount === 0 ? "this device had all of its writes" : countOf(newCount, "new write")}.
-      </Notice>
-      {warnings.map((text) => (
-        <Notice key={text} kind="warning">
-          <UserText text={text} />
-        </Notice>
-      ))}
+      {store.locked === true ? (
+        <Notice kind="warning">The store is on this device, but it is locked. Open it to unlock it.</Notice>
+      ) : (
+        <>
+          <Notice kind="success">
+            Imported the backup of {isAccount ? "your account" : <UserText text={storeTitle(store)} />}:{" "}
+            {newCount === 0 ? "this device had all of its writes" : countOf(newCount, "new write")}.
+            {isAccount && " Each team has a file of its own: restore those that are still missing."}
+          </Notice>
+          {warnings.map((text) => (
+            <Notice key={text} kind="warning">
+              <UserText text={sentence(text)} />
+            </Notice>
+          ))}
+        </>
+      )}
       <div className="form-end">
+        <Button onClick={onNext}>Restore another file</Button>
         <Button variant="primary" autoFocus onClick={open}>
-          Open the store
+          {isAccount ? "Done" : "Open the store"}
         </Button>
       </div>
     </div>

@@ -1,5 +1,5 @@
 /** Checks and imports a backup that the user has chosen. It reads the file in parts, so its size does not matter. */
-import { equalBytes } from "@lattice/model";
+import { advises, equalBytes, toHex } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import { EXPORT_MAGIC, importExport, verifyExport, type Imported } from "@lattice/rpc/backup";
 import { lattice } from "../connection/lattice.ts";
@@ -24,8 +24,35 @@ export async function checkBackup(file: File, reading: Reading): Promise<daemon.
   return header;
 }
 
-export function importBackup(file: File, reading: Reading): Promise<Imported> {
-  return importExport(lattice, chunksOf(file, reading), { signal: reading.signal });
+export interface Restoring {
+  /** Empty if this device needs no phrase, or the user gives none. */
+  readonly phrase: string;
+  /** Whether this device lacks the first store of the file. */
+  readonly isNew: boolean;
+}
+
+export async function importBackup(
+  file: File,
+  { phrase, isNew, ...reading }: Reading & Restoring,
+): Promise<Imported> {
+  const { signal } = reading;
+  const send = (onlyRoot = false): Promise<Imported> =>
+    importExport(lattice, chunksOf(file, reading), { signal, onlyRoot });
+  // The snapshots of an encrypted store open only with the keys that the phrase takes from its root.
+  const root = phrase === "" ? undefined : await send(true);
+  const stores = root === undefined ? [] : [toHex(root.store.id)];
+  const entered =
+    root && (await lattice.node.recoverStores({ stores, phrase, added: isNew ? stores : [] }, { signal }));
+  const whole = await send().catch((error: unknown) => {
+    // The file itself has made this node a member, so the node can open the snapshots only in a second pass.
+    if (advises(error, "import-again")) return send();
+    throw error;
+  });
+  return {
+    ...whole,
+    newCount: (root?.newCount ?? 0) + whole.newCount,
+    warnings: [...(entered?.warnings ?? []), ...whole.warnings],
+  };
 }
 
 export async function* chunksOf(file: File, { signal, onProgress }: Reading): AsyncGenerator<Uint8Array> {

@@ -60,7 +60,7 @@ function Figures({ status }: { readonly status: daemon.StoreStatus }): ReactNode
         <Fact name="Projected">{countText(status.projectedCount)}</Fact>
         <Fact name="Authors">{countText(status.authorCount)}</Fact>
         <Fact name="Heads">{countText(status.headCount)}</Fact>
-        <Fact name="Members">{countText(status.memberCount)}</Fact>
+        <Fact name="Devices">{countText(status.memberCount)}</Fact>
         <Fact name="Floating">{countText(status.floatingCount)}</Fact>
         <Fact name="Forks">{countText(status.forkCount)}</Fact>
         <Fact name="Rejected operations">{countText(status.poisonCount - status.cutCount)}</Fact>

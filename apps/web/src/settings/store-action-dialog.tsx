@@ -3,15 +3,12 @@ import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { toHex } from "@lattice/model/internal/bytes";
 import { lattice } from "../connection/lattice.ts";
-import { keys, reloadStores, usePeers } from "../data/queries.ts";
+import { keys, reloadStores } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { CheckField } from "../inputs/check-field.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
-import { Notice } from "../parts/notice.tsx";
 import { TextField } from "../inputs/text-field.tsx";
-import { memberNames } from "../peers/member-name.ts";
 import { navigate } from "../routing/navigation.tsx";
-import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { ACTION_TEXTS, type StoreAction } from "./store-actions.ts";
 import { storeTitle } from "../stores/store-tree.ts";
 
@@ -32,12 +29,10 @@ function StatusDialog({
   store,
   onClose,
 }: DialogProps & { readonly action: Exclude<StoreAction, "delete"> }): ReactNode {
-  const noun = useOpenNoun();
   const id = toHex(store.id);
   const title = storeTitle(store);
   const { verb, effect } = ACTION_TEXTS[action];
   const [typed, setTyped] = useState("");
-  const outdated = (usePeers(id).data ?? []).filter((peer) => peer.outdated === true);
   const isFinal = action === "destroy";
   return (
     <ConfirmDialog
@@ -49,11 +44,6 @@ function StatusDialog({
       onClose={onClose}
     >
       <p>{effect}</p>
-      {outdated.length === 0 || action === "unarchive" ? null : (
-        <Notice kind="warning">
-          The {noun} stays open on these members until they update: <strong>{memberNames(outdated)}</strong>.
-        </Notice>
-      )}
       {isFinal ? <TextField label={`Type "${title}" to confirm`} value={typed} onChange={setTyped} /> : null}
     </ConfirmDialog>
   );

@@ -1,4 +1,4 @@
-/** What an upgrade brings, and whom it affects. */
+/** Whom an upgrade affects. */
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { daemon } from "@lattice/proto";
@@ -9,7 +9,6 @@ import { keys } from "../data/queries.ts";
 import { CheckField } from "../inputs/check-field.tsx";
 import { UserText } from "../parts/user-text.tsx";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
-import { sentence } from "../text/sentence.ts";
 
 const POLL_MS = 5_000;
 const { MemberReadiness_Readiness: Readiness } = daemon;
@@ -20,11 +19,10 @@ const READINESS: Readonly<Record<daemon.MemberReadiness_Readiness, string>> = {
   [Readiness.UNSPECIFIED]: "may need an update; it has not connected since this device was updated",
 };
 
-export function useUpgradePlan(id: string, isEnabled = true): UseQueryResult<daemon.UpgradeStoreReply> {
+export function useUpgradePlan(id: string): UseQueryResult<daemon.UpgradeStoreReply> {
   return useQuery({
     queryKey: [...keys.store(id), "upgrade"],
     queryFn: ({ signal }) => lattice.store.upgrade({ store: id, dryRun: true }, { signal }),
-    enabled: isEnabled,
     refetchInterval: POLL_MS,
   });
 }
@@ -42,16 +40,9 @@ interface UpgradePlanProps {
 
 export function UpgradePlan({ plan, isAccepted, onAccept }: UpgradePlanProps): ReactNode {
   const noun = useOpenNoun();
-  const { gains, members } = plan;
+  const { members } = plan;
   return (
     <>
-      {gains.length === 0 ? null : (
-        <ul className="plain-list bullets" aria-label="What the upgrade brings">
-          {gains.map((gain) => (
-            <li key={gain}>{sentence(gain)}</li>
-          ))}
-        </ul>
-      )}
       {members.length === 0 ? (
         <p className="muted">The {noun} has no other members.</p>
       ) : (

@@ -1,4 +1,4 @@
-/** Offers to turn on newer features of a store, and first shows whom that affects. */
+/** Offers to raise the schema of a store of a user's own type, and first shows whom that affects. */
 import { useState, type ReactNode } from "react";
 import type { daemon } from "@lattice/proto";
 import { toHex } from "@lattice/model/internal/bytes";
@@ -6,8 +6,6 @@ import { lattice } from "../connection/lattice.ts";
 import { reloadStores } from "../data/queries.ts";
 import { Button } from "../parts/button.tsx";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
-import { LoadingUntil } from "../parts/loading.tsx";
-import { Problem } from "../parts/notice.tsx";
 import { toast } from "../parts/toast.ts";
 import { storeTitle } from "../stores/store-tree.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
@@ -15,25 +13,16 @@ import { Setting } from "./setting.tsx";
 import { isEverybodyReady, UpgradePlan, useUpgradePlan } from "./upgrade-plan.tsx";
 
 export function UpgradeSetting({ store }: { readonly store: daemon.Store }): ReactNode {
-  const noun = useOpenNoun();
   const [isOpen, setOpen] = useState(false);
-  const query = useUpgradePlan(toHex(store.id));
-  const { data: plan, error } = query;
-  const isNeeded = plan !== undefined && (plan.schemaTo > plan.schemaFrom || plan.levelTo > plan.levelFrom);
-  const help = isNeeded
-    ? "Newer features are off, so that members with older software can keep up."
-    : `The ${noun} uses everything that this device supports.`;
+  const { data: plan } = useUpgradePlan(toHex(store.id));
+  if (plan === undefined || plan.schemaTo === plan.schemaFrom) return null;
   return (
     <Setting
       name="Upgrade"
-      help={plan && help}
-      actions={isNeeded ? <Button onClick={() => setOpen(true)}>Upgrade</Button> : null}
+      help="Newer features are off, so that members with older software can keep up."
+      actions={<Button onClick={() => setOpen(true)}>Upgrade</Button>}
     >
-      <LoadingUntil what="the upgrades" queries={[query]} />
-      {plan === undefined ? <Problem error={error} /> : null}
-      {isOpen && plan !== undefined ? (
-        <UpgradeDialog store={store} plan={plan} onClose={() => setOpen(false)} />
-      ) : null}
+      {isOpen ? <UpgradeDialog store={store} plan={plan} onClose={() => setOpen(false)} /> : null}
     </Setting>
   );
 }

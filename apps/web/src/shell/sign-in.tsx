@@ -1,14 +1,14 @@
 /** Shown instead of the page if the user is not signed in. The address stays, so the user returns to the same place. */
-import { useMutation } from "@tanstack/react-query";
+import { useMutation, useQuery } from "@tanstack/react-query";
 import { useState, type FormEvent, type ReactNode } from "react";
-import { forgetPairingCode, usePairingCode } from "../connection/arrival.ts";
+import { cameByUsedLink, forgetPairingCode, usePairingCode } from "../connection/arrival.ts";
 import { isSignedOut } from "../connection/call-problem.ts";
 import { isOtherDevice } from "../connection/other-device.ts";
-import { pair, signIn } from "../connection/session.ts";
+import { linkCommand, pair, signIn } from "../connection/session.ts";
 import { useNodeStatus } from "../data/queries.ts";
 import { queryClient } from "../data/query-client.ts";
 import { Button } from "../parts/button.tsx";
-import { Problem } from "../parts/notice.tsx";
+import { Notice, Problem } from "../parts/notice.tsx";
 import { usePageTitle } from "../parts/page-head.tsx";
 import { TextField } from "../inputs/text-field.tsx";
 import "./sign-in.css";
@@ -37,13 +37,19 @@ export function SignIn(): ReactNode {
 
 function LinkForm(): ReactNode {
   const [text, setText] = useState("");
+  const command = useQuery({ queryKey: ["link command"], queryFn: linkCommand });
   return (
     <>
+      {cameByUsedLink() && (
+        <Notice kind="warning">
+          This link was already used or has expired. Each works once, within a day.
+        </Notice>
+      )}
       <p>
         You are not signed in to this node. Open the link that it printed when it started, or get a new one:
       </p>
       <pre>
-        <code>lattice node link</code>
+        <code>{command.isFetched ? command.data || "lattice node link" : "…"}</code>
       </pre>
       <EntryForm verb="Sign in" enter={() => signIn(text)}>
         <TextField
@@ -65,7 +71,7 @@ function PairForm({ scanned }: { readonly scanned: string }): ReactNode {
     <>
       <p>
         This device is not paired. To get a code, open <strong>Devices</strong> on the machine that runs the
-        node, or run this there:
+        node, or run this there, with the node’s <code>--data</code> if it has one:
       </p>
       <pre>
         <code>lattice node pair</code>

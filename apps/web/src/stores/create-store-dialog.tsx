@@ -42,7 +42,12 @@ export function CreateStoreDialog({ parent = "", onClose }: CreateStoreDialogPro
   const name = draft.name.trim();
   const create = useMutation({
     mutationFn: () =>
-      lattice.store.create({ ...draft, name, encrypt: draft.parent === "" && draft.encrypt === true }),
+      lattice.store.create({
+        ...draft,
+        name,
+        encrypt: draft.parent === "" && draft.encrypt === true,
+        inAccount: true,
+      }),
     onSuccess: async (store) => {
       forget();
       await queryClient.invalidateQueries({ queryKey: keys.stores });

@@ -19,7 +19,7 @@ export function useStoreAccess(id: string): StoreAccess {
 export function accessOf(status: daemon.StoreStatus | undefined): StoreAccess {
   const store = status?.store;
   // A node that is leaving or was refused may still have its role in its own copy.
-  const role = store === undefined || isOutside(store) ? "" : status!.role;
+  const role = store === undefined || store.outside === true ? "" : status!.role;
   const isOpen = store !== undefined && !isClosed(store);
   const isAdmin = isAtLeast(role, "admin");
   return { role, mayWrite: isOpen && isAtLeast(role, "writer"), isAdmin, mayArrange: isOpen && isAdmin };
@@ -28,8 +28,4 @@ export function accessOf(status: daemon.StoreStatus | undefined): StoreAccess {
 /** Whether the store refuses the methods of its type. */
 export function isClosed({ status }: daemon.Store): boolean {
   return status === "archived" || status === "destroyed";
-}
-
-export function isOutside({ status }: daemon.Store): boolean {
-  return status === "leaving" || status === "left" || status === "removed";
 }

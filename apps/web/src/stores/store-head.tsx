@@ -10,7 +10,6 @@ import { Button } from "../parts/button.tsx";
 import { usePageTitle } from "../parts/page-head.tsx";
 import { toast, toastProblem } from "../parts/toast.ts";
 import { UserText } from "../parts/user-text.tsx";
-import { isOutside } from "./store-access.ts";
 import { storeTitle } from "./store-tree.ts";
 import { areAllBack, withoutAbsentPages, withPlainError } from "./sync-failures.ts";
 
@@ -29,7 +28,11 @@ export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
         return areAllBack(peers, [...now.peers, ...now.keepers]);
       };
       toast({
-        text: peers.map(withPlainError).map(outcomeText).join(" "),
+        text: [
+          ...peers.map(withPlainError).map(outcomeText),
+          ...(peers.length === 0 ? ["Nothing was exchanged, because there is nobody to sync with."] : []),
+          ...reply.missing.map((line) => `Not in sync: ${line}.`),
+        ].join(" "),
         isOver: peers.some(({ error }) => error !== "") ? isOver : undefined,
       });
     },
@@ -38,7 +41,7 @@ export function StoreHead({ store, status }: StoreHeadProps): ReactNode {
   });
   usePageTitle(storeTitle(store));
   const hasOthers =
-    status !== undefined && status.memberCount + (status.keeperCount ?? 0) > 1 && !isOutside(store);
+    status !== undefined && status.memberCount + (status.keeperCount ?? 0) > 1 && store.outside !== true;
   return (
     <header className="store-head">
       <h1 tabIndex={-1}>

@@ -57,9 +57,10 @@ function statesOf({ attention, state }: FreshAttention): (branch: StoreBranch, r
   const alone = idsOf(({ kind }) => kind === "alone");
   const syncing = idsOf(({ verdict }) => verdict === "syncing");
   const inSync = new Set(attention?.inSyncRoots.map(toHex));
-  return ({ store: { status }, id }, root) => {
+  return ({ store: { status, locked }, id }, root) => {
     const needs = attention?.needsByStore.get(id);
     if (status !== "") return { tone: "plain", text: status[0]!.toUpperCase() + status.slice(1) };
+    if (locked === true) return { tone: "warn", text: "Locked" };
     if (needs !== undefined)
       return {
         tone: needs[0]!.verdict === "problem" ? "bad" : "warn",

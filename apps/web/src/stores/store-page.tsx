@@ -29,6 +29,8 @@ import { StoreHead } from "./store-head.tsx";
 
 const ClosedData = lazyView(() => import("./closed-data.tsx"), "ClosedData");
 
+const LockedData = lazyView(() => import("./locked-data.tsx"), "LockedData");
+
 const ActivityTab = lazyView(() => import("../activity/activity-tab.tsx"), "ActivityTab");
 
 const MembersTab = lazyView(() => import("../peers/members-tab.tsx"), "MembersTab");
@@ -76,10 +78,7 @@ export function StorePage({ route }: { readonly route: StoreRoute }): ReactNode 
       </div>
     );
   }
-  // The child with the data of a team has only its settings and its log for itself.
-  const team = stores.find(({ dataId }) => dataId && toHex(dataId) === toHex(store.id));
-  const shown = team && ["data", "activity", "members"].includes(route.view) ? team : store;
-  return <OpenStore store={shown} route={{ ...route, store: toHex(shown.id) }} />;
+  return <OpenStore store={store} route={{ ...route, store: toHex(store.id) }} />;
 }
 
 interface OpenStoreProps {
@@ -129,12 +128,11 @@ function OpenView({
   onAction,
 }: OpenStoreProps & { readonly onAction: (action: StoreAction) => void }): ReactNode {
   const { store: id, view, item } = route;
+  if (store.locked === true && ["data", "methods", "activity"].includes(view)) return <LockedData id={id} />;
   switch (view) {
     case "data":
-    case "methods": {
-      const data = store.dataId ? { ...store, id: store.dataId } : store;
-      return <TypeView store={data} route={{ ...route, store: toHex(data.id) }} />;
-    }
+    case "methods":
+      return <TypeView store={store} route={route} />;
     case "activity":
     case "history":
       return <ActivityTab store={store} route={route} />;

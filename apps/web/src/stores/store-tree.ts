@@ -16,7 +16,7 @@ export function storeTitle(store: daemon.Store): string {
   return store.name === "" ? toHex(store.id).slice(0, TITLE_ID_DIGITS) : shownText(store.name);
 }
 
-/** Returns the stores in display order. A store with an unknown parent becomes a root. A team stands for the child with its data. */
+/** Returns the stores in display order. A store with an unknown parent becomes a root. */
 export function storeTree(stores: readonly daemon.Store[]): readonly StoreBranch[] {
   const known = new Set(stores.map((store) => toHex(store.id)));
   const byParent = Map.groupBy(stores, (store) => {
@@ -24,13 +24,11 @@ export function storeTree(stores: readonly daemon.Store[]): readonly StoreBranch
     return known.has(parent) ? parent : "";
   });
   const lines: StoreBranch[] = [];
-  const dataIds = new Set(stores.flatMap(({ dataId }) => (dataId ? toHex(dataId) : [])));
   const add = (parent: string, depth: number): void => {
     for (const store of byParent.get(parent) ?? []) {
       const id = toHex(store.id);
-      const isData = dataIds.has(id);
-      if (!isData) lines.push({ store, id, depth });
-      add(id, isData ? depth : depth + 1);
+      lines.push({ store, id, depth });
+      add(id, depth + 1);
     }
   };
   add("", 0);

@@ -1,4 +1,5 @@
 /** Converts between the values of fields and the texts that people edit. The kind of the field decides what a text means. */
+import { roundingMistake } from "../text/rounding.ts";
 import type { Table } from "./row-messages.ts";
 
 /** The fields of a table, each with the kind that most of its rows have. */
@@ -42,14 +43,14 @@ export function valueOfText(
   const value = parsed(text);
   const fits =
     value === null || (value !== undefined && kindIn(value, "") === (kind === "set" ? "array" : kind));
-  return fits ? { value } : { mistake: `This must be ${EXPECTED[kind]}.` };
+  const mistake = fits ? roundingMistake(text) : `This must be ${EXPECTED[kind]}.`;
+  return mistake === undefined ? { value } : { mistake };
 }
 
 /** Undefined if the text is not JSON. */
 export function parsed(text: string): unknown {
   try {
-    const value: unknown = JSON.parse(text);
-    return value === Infinity || value === -Infinity ? undefined : value;
+    return JSON.parse(text) as unknown;
   } catch {
     return undefined;
   }

@@ -42,7 +42,8 @@ const BLOB_LIFE_MS = 60_000;
 
 async function saveFile(store: string, file: FileField): Promise<void> {
   const parts: Blob[] = [];
-  for await (const { data } of lattice.store.readFile({ store, file })) parts.push(new Blob([data.slice()]));
+  for await (const { data } of lattice.store.readFile({ store, file: { size: file.size, hash: file.hash } }))
+    parts.push(new Blob([data.slice()]));
   // The type that a member gave the file is not used, so no browser runs it.
   const href = URL.createObjectURL(new Blob(parts, { type: "application/octet-stream" }));
   Object.assign(document.createElement("a"), { href, download: file.name || file.field }).click();

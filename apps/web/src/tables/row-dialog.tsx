@@ -1,116 +1,163 @@
 /**
- * Shows a row with its authors, and edits it or adds a new one.
+ * Shows a row with its authors, and edits it or adds a new one. A table begins with its first row.
  *
  * It writes only the fields that were edited, and asks first if somebody else has changed one of those meanwhile.
+ * The input stays if somebody deletes the row, and saving then brings the row back.
  */
 import { useMutation, useQuery } from "@tanstack/react-query";
-import type { FormEvent, ReactNode } from "react";
+import { useState, type FormEvent, type ReactNode } from "react";
 import { LatticeError } from "@lattice/model/errors";
 import { toHex } from "@lattice/model/internal/bytes";
 import { keys, reloadStores, useMemberNames } from "../data/queries.ts";
+import { repeatSearches } from "../data/use-search.ts";
 import { ChangedNotice } from "../inputs/changed-notice.tsx";
+import { TextField } from "../inputs/text-field.tsx";
 import { useKept } from "../inputs/use-kept.ts";
 import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
 import { Identity } from "../parts/identity.tsx";
 import { Empty, Loading } from "../parts/loading.tsx";
-import { Problem } from "../parts/notice.tsx";
+import { Notice, Problem } from "../parts/notice.tsx";
 import { Ago } from "../parts/time.tsx";
 import { toast } from "../parts/toast.ts";
+import { navigate } from "../routing/navigation.tsx";
+import { storePath } from "../routing/route.ts";
 import { useStoreAccess } from "../stores/store-access.ts";
 import type { StoreTabProps } from "../stores/store-tab-props.ts";
 import { shownText } from "../text/shown-text.ts";
 import { FieldInput } from "./field-input.tsx";
 import { kindIn, kindsOf, textOfValue, valueOfText } from "./field-text.ts";
 import { FieldValue } from "./field-value.tsx";
+import { BLANK_FIELD, checkNewFields, NewFields, type NewField } from "./new-fields.tsx";
 import type { Table, WholeRow } from "./row-messages.ts";
 
 const POLL_MS = 3_000;
 
 interface RowDialogProps extends Pick<StoreTabProps, "id" | "methods"> {
-  readonly table: Table;
+  readonly tables: readonly Table[];
+  /** Undefined for a new table. Only its first value counts. */
+  readonly tableName: string | undefined;
   /** Undefined for a new row. */
   readonly rowId: string | undefined;
   readonly onClose: () => void;
 }
 
-/** By field: the text that was typed, and the one that the field had before that. */
-type Draft = readonly (readonly [field: string, edit: { readonly text: string; readonly over: string }])[];
+interface Edit {
+  readonly text: string;
+  /** The text that the field had before the edit. */
+  readonly over: string;
+  readonly kind: string;
+}
+
+interface Draft {
+  readonly edits: readonly (readonly [field: string, edit: Edit])[];
+  readonly added: readonly NewField[];
+  /** The name of a new table. */
+  readonly table: string;
+}
 
 export function RowDialog(props: RowDialogProps): ReactNode {
-  const { id, methods, table, rowId, onClose } = props;
+  const { id, methods, rowId, onClose } = props;
+  // A table is no longer listed after its last row is deleted, and the page behind then shows another one.
+  const [tableName] = useState(props.tableName);
   const { data, error } = useQuery({
-    queryKey: [...keys.store(id), "row", table.name, rowId],
+    queryKey: [...keys.store(id), "row", tableName, rowId],
     queryFn: ({ signal }) =>
-      methods.call<{ row?: WholeRow }>("Get", { table: table.name, id: rowId }, { signal }),
+      methods.call<{ row?: WholeRow }>("Get", { table: tableName, id: rowId }, { signal }),
     enabled: rowId !== undefined,
     refetchInterval: POLL_MS,
   });
+  const ofNew = tableName === undefined ? "New table" : `New row in ${tableName}`;
   return (
     <Dialog
-      title={shownText(rowId === undefined ? `New row in ${table.name}` : `${table.name}/${rowId}`)}
+      title={shownText(rowId === undefined ? ofNew : `${tableName ?? ""}/${rowId}`)}
       onClose={onClose}
       wide
     >
       <Problem what="Could not read the row" error={error} />
-      {rowId === undefined || data?.row !== undefined ? (
-        <RowForm {...props} row={data?.row} />
-      ) : data === undefined ? (
-        error === null && <Loading what="the row" />
+      {rowId === undefined || data !== undefined ? (
+        <RowForm {...props} tableName={tableName} row={data?.row} />
       ) : (
-        <Empty>This row does not exist on this device.</Empty>
+        error === null && <Loading what="the row" />
       )}
     </Dialog>
   );
 }
 
-function RowForm({
-  id,
-  methods,
-  table,
-  row,
-  onClose,
-}: RowDialogProps & { readonly row: WholeRow | undefined }): ReactNode {
+function RowForm(props: RowDialogProps & { readonly row: WholeRow | undefined }): ReactNode {
+  const { id, methods, tables, tableName, rowId, row, onClose } = props;
   const { mayWrite } = useStoreAccess(id);
   const names = useMemberNames(id);
-  const [draft, setDraft, forget] = useKept<Draft>(`row.${JSON.stringify([id, table.name, row?.id])}`, []);
-  const edits = new Map(draft);
+  const start: Draft = { edits: [], added: tableName === undefined ? [BLANK_FIELD] : [], table: "" };
+  const [draft, setDraft, forget] = useKept(`row-draft.${JSON.stringify([id, tableName, rowId])}`, start);
+  const table = tableName ?? draft.table.trim();
+  const isDeleted = rowId !== undefined && row === undefined;
+  const edits = new Map(draft.edits);
   const values = valuesOf(row);
-  const fields = Array.from(kindsOf(table), ([name, usual]) => {
-    const kind = kindIn(values.get(name), usual);
-    const saved = textOfValue(values.get(name), kind);
+  const listed = tables.find(({ name }) => name === tableName);
+  // A deleted row shows only what was typed. A field leaves its table with the last row that has it.
+  const kinds = listed === undefined || isDeleted ? new Map<string, string>() : kindsOf(listed);
+  for (const [name, { kind }] of edits) if (!kinds.has(name)) kinds.set(name, kind);
+  const fields = Array.from(kinds, ([name, usual]) => {
     const edit = edits.get(name);
+    const kind = kindIn(values.get(name), usual);
+    const saved = isDeleted ? edit!.over : textOfValue(values.get(name), kind);
     return { name, kind, saved, edit, ...(edit && valueOfText(edit.text, kind)) };
   });
   const edited = fields.filter(({ edit, saved }) => edit !== undefined && edit.text !== saved);
   const overtaken = edited.filter(({ edit, saved }) => edit!.over !== saved);
+  const taken = [...kinds.keys(), ...(listed?.fields ?? []).map(({ name }) => name)];
+  const added = checkNewFields(draft.added, taken);
+  const isNameTaken = tableName === undefined && tables.some(({ name }) => name === table);
+  const written = [...edited, ...added.filter(({ name, text }) => (name + text).trim() !== "")];
   const save = useMutation({
     mutationFn: async () => {
-      if (edited.some(({ mistake }) => mistake !== undefined))
+      if (table === "") throw new LatticeError("invalid-argument", "give the table a name");
+      if (
+        isNameTaken ||
+        written.some(({ mistake }) => mistake) ||
+        added.some(({ nameMistake }) => nameMistake)
+      )
         throw new LatticeError("invalid-argument", "correct the marked field");
-      const json = JSON.stringify(Object.fromEntries(edited.map(({ name, value }) => [name, value])));
-      if (row === undefined)
-        return await methods.call("Insert", { table: table.name, fields: json, new: true });
-      // An update has no condition, so this looks again just before it writes.
-      const now = valuesOf(
-        (await methods.call<{ row?: WholeRow }>("Get", { table: table.name, id: row.id })).row,
+      const json = JSON.stringify(
+        Object.fromEntries(
+          written.map((field) => ["edit" in field ? field.name : field.name.trim(), field.value]),
+        ),
       );
+      if (rowId === undefined) return await methods.call("Insert", { table, fields: json, new: true });
+      const address = { table, id: rowId };
+      const read = async (): Promise<WholeRow | undefined> =>
+        (await methods.call<{ row?: WholeRow }>("Get", address)).row;
+      if (isDeleted && (await read()) === undefined) await methods.call("Restore", address);
+      // An update has no condition, so this looks again just before it writes.
+      const current = await read();
+      if (current === undefined)
+        throw new LatticeError("failed-precondition", "somebody has deleted this row meanwhile");
+      const now = valuesOf(current);
       if (edited.some(({ name, kind, edit }) => textOfValue(now.get(name), kind) !== edit!.over))
         throw new LatticeError("failed-precondition", "somebody has changed this row meanwhile");
       const unset = edited.filter(({ value }) => value === undefined).map(({ name }) => name);
-      return await methods.call("Update", { table: table.name, id: row.id, fields: json, unset, new: true });
+      return await methods.call("Update", { ...address, fields: json, unset, new: true });
     },
     onSettled: reloadStores,
     onSuccess: () => {
+      repeatSearches();
       forget();
-      toast({ text: `${row === undefined ? "Added a row to" : "Saved a row of"} ${table.name}` });
+      toast({ text: `${rowId === undefined ? "Added a row to" : "Saved a row of"} ${table}` });
       onClose();
+      if (tableName === undefined) navigate(storePath(id, "data", table));
     },
   });
+  const change = (part: Partial<Draft>): void => {
+    if (save.isError) save.reset();
+    setDraft({ ...draft, ...part });
+  };
   const submit = (event?: FormEvent): void => {
     event?.preventDefault();
-    if (!save.isPending && edited.length > 0 && overtaken.length === 0) save.mutate();
+    if (!save.isPending && written.length > 0 && overtaken.length === 0) save.mutate();
   };
+  if (isDeleted && edits.size + added.length === 0)
+    return <Empty>This row does not exist on this device.</Empty>;
   const signed = (author: Uint8Array, ms: number): ReactNode => (
     <>
       <Identity publicKey={author} name={names.get(toHex(author))} /> <Ago ms={ms} />
@@ -118,6 +165,21 @@ function RowForm({
   );
   return (
     <form onSubmit={submit}>
+      {tableName === undefined && (
+        <TextField
+          label="Name of the table"
+          dir="auto"
+          value={draft.table}
+          mistake={isNameTaken && !save.isPending ? "This table exists. Choose another name." : undefined}
+          onChange={(text) => change({ table: text })}
+          help="A table begins with its first row."
+        />
+      )}
+      {isDeleted && !save.isPending && (
+        <Notice kind="warning">
+          Somebody deleted this row while you were typing. Saving brings it back.
+        </Notice>
+      )}
       {row && <p className="muted">Added by {signed(row.author, row.createdMs)}</p>}
       {fields.map(({ name, kind, saved, edit, mistake }) => {
         const file = row?.files.find(({ field }) => field === name);
@@ -137,10 +199,9 @@ function RowForm({
               key={name}
               {...{ name, kind, saved, mistake, help }}
               text={edit?.text ?? saved}
-              onChange={(text) => {
-                save.reset();
-                setDraft([...new Map(draft).set(name, { text, over: edit?.over ?? saved })]);
-              }}
+              onChange={(text) =>
+                change({ edits: [...new Map(edits).set(name, { text, kind, over: edit?.over ?? saved })] })
+              }
               onSubmit={submit}
             />
           );
@@ -156,12 +217,13 @@ function RowForm({
           )
         );
       })}
+      {mayWrite && <NewFields fields={added} onChange={(next) => change({ added: next })} />}
       {overtaken.map(({ name, saved, edit }) => (
         <ChangedNotice
           key={name}
           what={shownText(name)}
-          onKeep={() => setDraft([...new Map(draft).set(name, { text: edit!.text, over: saved })])}
-          onDiscard={() => setDraft(draft.filter(([field]) => field !== name))}
+          onKeep={() => change({ edits: [...new Map(edits).set(name, { ...edit!, over: saved })] })}
+          onDiscard={() => change({ edits: draft.edits.filter(([field]) => field !== name) })}
         >
           It is now <code>{shownText(saved) || "empty"}</code>.
         </ChangedNotice>
@@ -174,13 +236,13 @@ function RowForm({
             onClose();
           }}
         >
-          {edited.length > 0 ? "Discard" : "Close"}
+          {written.length > 0 ? "Discard" : "Close"}
         </Button>
         {mayWrite && (
           <Button
             type="submit"
             variant="primary"
-            isBusy={save.isPending || edited.length === 0 || overtaken.length > 0}
+            isBusy={save.isPending || written.length === 0 || overtaken.length > 0}
           >
             Save
           </Button>

@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { SelectField } from "../inputs/select-field.tsx";
 import { TextField } from "../inputs/text-field.tsx";
 import { useParam } from "../routing/navigation.tsx";
+import { roundingMistake } from "../text/rounding.ts";
 import { shownText } from "../text/shown-text.ts";
 import { kindsOf, parsed, valueOfText } from "./field-text.ts";
 import type { Table } from "./row-messages.ts";
@@ -10,6 +11,8 @@ import type { Table } from "./row-messages.ts";
 export interface RowFilter {
   /** The fields of a request for a list. */
   readonly request: { readonly where: string; readonly orderBy: readonly string[] };
+  /** The text to find in any field. Empty if one field has a condition instead. */
+  readonly sought: string;
   readonly controls: ReactNode;
 }
 
@@ -17,9 +20,10 @@ const EQUAL = [
   { value: "in", label: "is" },
   { value: "not", label: "is not" },
 ];
+const CONTAINS = [{ value: "search", label: "contains" }];
 const HAS = [{ value: "has", label: "has" }];
 const OPERATORS: Readonly<Record<string, readonly { readonly value: string; readonly label: string }[]>> = {
-  string: [{ value: "search", label: "contains" }, ...EQUAL],
+  string: [...CONTAINS, ...EQUAL],
   number: [...EQUAL, { value: "gte", label: "is at least" }, { value: "lte", label: "is at most" }],
   boolean: EQUAL,
   set: HAS,
@@ -39,10 +43,11 @@ export function useRowFilter(table: Table): RowFilter {
   const kinds = new Map(
     [...kindsOf(table), ["id", "string"] as const].filter(([, kind]) => kind in OPERATORS),
   );
-  const field = kinds.has(wantedField) ? wantedField : [...kinds].find(([, kind]) => kind === "string")![0];
-  const operators = OPERATORS[kinds.get(field)!]!;
+  const field = kinds.has(wantedField) ? wantedField : "";
+  const kind = kinds.get(field) ?? "string";
+  const operators = field === "" ? CONTAINS : OPERATORS[kind]!;
   const { value: operator } = operators.find(({ value }) => value === wantedOperator) ?? operators[0]!;
-  const { value, mistake } = operator === "has" ? elementOf(text) : valueOfText(text, kinds.get(field)!);
+  const { value, mistake } = operator === "has" ? elementOf(text) : valueOfText(text, kind);
   const orders = [
     { value: "", label: "id" },
     ...[...kinds]
@@ -55,18 +60,22 @@ export function useRowFilter(table: Table): RowFilter {
     ...TIME_ORDERS,
   ];
   const order = orders.some((each) => each.value === wantedOrder) ? wantedOrder : "";
-  const isSet = text !== "" && value !== undefined;
+  const isSet = field !== "" && text !== "" && value !== undefined;
   return {
     request: {
       where: isSet ? JSON.stringify({ [field]: { [operator]: operator === "in" ? [value] : value } }) : "",
       orderBy: order === "" ? [] : [order],
     },
+    sought: field === "" ? text : "",
     controls: (
       <div className="row-filter" role="search" aria-label="Rows">
         <SelectField
           label="Field"
           value={field}
-          options={[...kinds.keys()].map((name) => ({ value: name, label: shownText(name) }))}
+          options={["", ...kinds.keys()].map((name) => ({
+            value: name,
+            label: shownText(name) || "any field",
+          }))}
           onChange={setField}
         />
         <SelectField label="Condition" value={operator} options={operators} onChange={setOperator} />
@@ -97,5 +106,7 @@ function alphabeticalOrders(name: string): { value: string; label: string }[] {
 /** As on the command line, an element is JSON if it looks like that. */
 function elementOf(text: string): ReturnType<typeof valueOfText> {
   const value = parsed(text);
-  return { value: value === undefined || typeof value === "object" ? text : value };
+  if (value === undefined || typeof value === "object") return { value: text };
+  const mistake = roundingMistake(text);
+  return mistake === undefined ? { value } : { mistake };
 }

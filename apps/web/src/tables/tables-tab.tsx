@@ -32,12 +32,18 @@ function Tables({ tables, ...props }: StoreTabProps & { readonly tables: readonl
   const open = filter === "conflicts" ? undefined : (tables.find(({ name }) => name === item) ?? tables[0]);
   const rowCount = tables.reduce((sum, { count }) => sum + count, 0);
   const { mayWrite } = useStoreAccess(id);
-  const [isAdding, setIsAdding] = useState(false);
+  const [adding, setAdding] = useState<"row" | "table">();
+  const [openId, setOpenId] = useParam("row");
   const change = (
     <>
       {mayWrite && open && (
-        <Button variant="primary" onClick={() => setIsAdding(true)}>
+        <Button variant="primary" onClick={() => setAdding("row")}>
           Add a row
+        </Button>
+      )}
+      {mayWrite && (
+        <Button variant={tables.length === 0 ? "primary" : undefined} onClick={() => setAdding("table")}>
+          Add a table
         </Button>
       )}
       <Link className="button" to={storePath(id, "methods")}>
@@ -47,7 +53,10 @@ function Tables({ tables, ...props }: StoreTabProps & { readonly tables: readonl
   );
   return (
     <>
-      <Lead actions={change} note={rowCount === 0 && "Tables appear here when an app adds rows."}>
+      <Lead
+        actions={change}
+        note={rowCount === 0 && !mayWrite && "Tables appear here when a member adds rows."}
+      >
         <UserText text={storeTitle(store)} />{" "}
         {rowCount === 0
           ? "is empty"
@@ -72,8 +81,22 @@ function Tables({ tables, ...props }: StoreTabProps & { readonly tables: readonl
           </Link>
         </nav>
       )}
-      {isAdding && open && (
-        <RowDialog {...props} table={open} rowId={undefined} onClose={() => setIsAdding(false)} />
+      {adding !== undefined && (
+        <RowDialog
+          {...{ ...props, tables }}
+          tableName={adding === "row" ? open?.name : undefined}
+          rowId={undefined}
+          onClose={() => setAdding(undefined)}
+        />
+      )}
+      {openId !== "" && (
+        <RowDialog
+          key={openId}
+          {...{ ...props, tables }}
+          tableName={item ?? open?.name}
+          rowId={openId}
+          onClose={() => setOpenId("")}
+        />
       )}
       {open === undefined ? (
         tables.length > 0 && <RowConflicts {...props} />

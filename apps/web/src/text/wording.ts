@@ -3,6 +3,7 @@
  * grammar. Other advice keeps its neutral words, which name no command.
  */
 import type { Wording } from "@lattice/model/errors";
+import { shellWord } from "@lattice/model/internal/untrusted-text";
 
 /** The inspector of an app has only these controls, and no command beside it. */
 export const INSPECTOR_WORDING: Wording = {
@@ -31,14 +32,16 @@ export const PAGE_WORDING: Wording = {
   "make-link": 'send the "Link for returning members" from its tab Members',
 
   "add-device": 'choose "Add a device" under Members',
+  recover: "import the backup again with your recovery phrase",
   "create-phrase": "set up a recovery phrase under You on the home page",
 
   "confirm-phrase": "write it down under You on the home page",
   "save-account": "choose “Save my account” under You on the home page",
   "link-device": "choose “Link a device” under You on the home page",
-  "recover-account": "choose “Recover” under You on the home page",
+  "recover-account": "choose “Join” in the sidebar and recover with your phrase",
   // The page has no controls for these.
-  "remove-from-account": (device) => `run "lattice account remove-device${device && ` ${device}`}"`,
+  "remove-from-account": (device) =>
+    `run "lattice account remove-device${device && ` ${shellWord(device)}`}"`,
   "restore-account": 'run "lattice account restore DIR" with a backup',
   "delete-account": 'run "lattice account delete"',
   "bring-teams":

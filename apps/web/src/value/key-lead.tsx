@@ -1,4 +1,4 @@
-/** Says who last changed a key and which members have that change, and offers what to do with it. */
+/** Says who last changed a key and which devices have that change, and offers what to do with it. */
 import { useQuery } from "@tanstack/react-query";
 import { useMemo, useState, type ReactNode } from "react";
 import { toHex } from "@lattice/model/internal/bytes";
@@ -107,16 +107,16 @@ function Holders({
   if (data === undefined || isError) return "\u00a0";
   const { have, lack } = data;
   const count = have.length + lack.length;
-  if (lack.length === 0 && hasKeepers) return "Every member and keeper has it";
+  if (lack.length === 0 && hasKeepers) return "Every device and keeper has it";
   if (lack.length === 0)
     return count === 1
       ? "Only this device has it"
       : count === 2
-        ? "Both members have it"
-        : `All ${countText(count)} members have it`;
+        ? "Both devices have it"
+        : `All ${countText(count)} devices have it`;
   return (
     <>
-      {countText(have.length)} of {countText(count)} {hasKeepers ? "members and keepers" : "members"}{" "}
+      {countText(have.length)} of {countText(count)} {hasKeepers ? "devices and keepers" : "devices"}{" "}
       {have.length === 1 ? "has" : "have"} it
       {lack.length > NAMED_COUNT_MAX
         ? null

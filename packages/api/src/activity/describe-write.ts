@@ -40,11 +40,13 @@ export interface Description {
   readonly text?: string;
   /** A key of the person has signed it that the person does not know of, so only the person is named. */
   readonly isOfPerson?: boolean;
+  /** The key whose name is shown, if that is not the author. */
+  readonly actor?: PubKey;
 }
 
 const TEXT_CHARS_MAX = 200;
-/** The creator of an encrypted root writes a level, keys and a recovery key between the names. */
-const ENCRYPTED_CREATION_SEQ_MAX = 8;
+/** The creator of a root writes its level before the names, and in an encrypted one also keys and a recovery key. */
+const CREATION_SEQ_MAX = 8;
 const STATUS_VERBS = ["unarchived", "archived", "destroyed"];
 /** The parts of a subject that a text names. */
 const PART_COUNT_MAX = 4;
@@ -84,14 +86,12 @@ export function isPartOfCreation(node: Node, store: Store, intention: Intention)
       data !== undefined && equalBytes(op.system.op.childAdd.genesisBody, data.history.genesis.intention.body)
     );
   }
-  const isEncrypted = cipherOf(store) !== undefined;
-  if (seq > (isEncrypted ? ENCRYPTED_CREATION_SEQ_MAX : 2) || store.parent !== undefined) return false;
+  if (seq > CREATION_SEQ_MAX || store.parent !== undefined) return false;
   const { system } = store;
   const creator = store.history.genesis.intention.author;
   const kind = kindOf(intention);
   // A phrase creates a team, and admits the device that does the rest.
-  const isByPhrase =
-    isEncrypted && system.kindOf(creator) === KeyKind.RECOVERY && dataOf(node, store) !== undefined;
+  const isByPhrase = system.kindOf(creator) === KeyKind.RECOVERY;
   const device = isByPhrase
     ? system.keysOf(creator).find((key) => system.kindOf(key) === KeyKind.UNSPECIFIED)
     : creator;
@@ -101,8 +101,7 @@ export function isPartOfCreation(node: Node, store: Store, intention: Intention)
       equalBytes(author, creator) &&
       equalBytes(intention.id, system.standingOf(device)?.terms[0]?.id ?? new Uint8Array(0))
     );
-  if (!equalBytes(author, device)) return false;
-  if (!isEncrypted) return kind === (seq === 1 ? "setName" : "setMemberName");
+  if (!equalBytes(author, device) && !equalBytes(author, creator)) return false;
   return (kind === "setName" || kind === "setMemberName") && isFirstOfItsKind(store, intention);
 }
 
@@ -132,8 +131,7 @@ export function effectText({ action, subject, parts = [] }: Effect): string {
 }
 
 /** One sentence for a whole write, such as "deleted a, and 2 more". Empty for a write of the engine. */
-export function writeText(node: Node, store: Store, intention: Intention): string {
-  const described = describeWrite(node, store, intention);
+export function writeText(store: Store, described: Description | undefined): string {
   if (described === undefined) return "";
   const { kind, effects, text = effectText(effects[0]!) } = described;
   if (kind === "data" && store.gate.find("archived") !== undefined) return UNKNOWN_CHANGE.text!;
@@ -199,7 +197,11 @@ function describeSystemOp(
       if (kind === KeyKind.INVITE)
         return sentence("members", "invited", isOwn ? "a new device" : inviteesText(op.admit));
       if (isEnrolment(members, member as PubKey, id))
-        return { ...sentence("members", "joined", `as ${roleName(role)}`), isOfPerson: true };
+        return {
+          ...sentence("members", "joined", `as ${roleName(role)}`),
+          isOfPerson: true,
+          actor: member as PubKey,
+        };
       const device = cipherOf(store) ? admittedDevice(members, member as PubKey, id) : name;
       if (isOwn && device !== "") return sentence("members", "added", `the device "${device}"`);
       return secretHash.length > 0

@@ -20,6 +20,7 @@ import type { daemon } from "@lattice/proto";
 import { isKeeperChange } from "../keepers/keeper-ops.ts";
 import { ACTIVITY } from "../limits.ts";
 import { findDevices, namedIn, type Named } from "../members/find-member.ts";
+import { openBoth } from "../teams/resolve-team.ts";
 import { decodeBookmark, encodeBookmark, Use, type Place } from "./bookmark.ts";
 import { describeWrite, effectText, isCut, isPartOfCreation, subjectBytes } from "./describe-write.ts";
 
@@ -28,6 +29,8 @@ const NONE = new Uint8Array(0);
 /** The part of one store's log that is left to read. */
 interface Source {
   readonly store: Store;
+  /** Changes of a team's data have the id and the name of the team. */
+  readonly storeId: Uint8Array;
   readonly storeName: string;
   readonly range: { readonly since: Uint8Array | undefined; readonly until: Uint8Array };
   cursor: Uint8Array;
@@ -65,14 +68,16 @@ export async function listActivity(
   };
 }
 
-/** One store that cannot be read is an error. A list of all stores leaves it out. */
+/** One store that cannot be read is an error. A list of all stores leaves it out, and also the account. */
 async function storesOf(node: Node, request: daemon.ActivityRequest, signal: AbortSignal): Promise<Store[]> {
   const text = request.store;
   const action = actionOf(request.since.length > 0);
   if (text === "")
-    return node.entries().flatMap(({ store }) => (store && !store.gate.check(action) ? [store] : []));
-  // The data of a team is in a child.
-  const stores = [node.open(text), node.dataChildOf(node.resolve(text))?.store ?? []].flat();
+    return node
+      .entries()
+      .filter((entry) => !node.isOfAccount(entry))
+      .flatMap(({ store }) => (store && !store.gate.check(action) ? [store] : []));
+  const stores = openBoth(node, text);
   for (const store of stores) {
     await store.state?.readComplete(() => undefined, { signal });
     store.gate.assert(action);
@@ -150,7 +155,16 @@ async function openSources(
     await pacer!.pause();
     // All writes of a store that the position does not know have arrived since.
     const range = { since: since && (since.get(key)?.position ?? NONE), until: position };
-    const source = { store, storeName: node.storeName(node.entryOf(store)), range, cursor, step: undefined };
+    const team = node.teamOfData(store.id);
+    const named = team !== undefined && byId.has(bytesKey(team.row.id)) ? team : node.entryOf(store);
+    const source = {
+      store,
+      storeId: named.row.id,
+      storeName: node.storeName(named),
+      range,
+      cursor,
+      step: undefined,
+    };
     assertReadable(source);
     sources.set(key, { ...source, step: store.history.local.stepBack(range, cursor) });
   }
@@ -220,7 +234,7 @@ function latestOf(sources: readonly Source[], isByArrival: boolean): Source | un
 
 function changesOf(
   node: Node,
-  { store, storeName }: Source,
+  { store, storeId, storeName }: Source,
   { intention, prefix }: { intention: Intention; prefix: Uint8Array },
 ): daemon.Change[] {
   const described = describeWrite(node, store, intention);
@@ -239,11 +253,12 @@ function changesOf(
   if (!cut && (isVoid || store.state?.poisonReason(id) || store.state?.isRefusedNow(id))) return [];
   const listed = matching.slice(0, ACTIVITY.batchChangeCount);
   const members = node.membersOf(store);
+  const { actor = author } = described;
   return listed.map((effect, at) => ({
-    storeId: store.id,
+    storeId,
     storeName,
     author,
-    authorName: described.isOfPerson === true ? members.personName(author) : members.memberName(author),
+    authorName: described.isOfPerson === true ? members.personName(actor) : members.memberName(actor),
     timeMs: BigInt(hlcToMs(timestamp)),
     kind: described.kind,
     action: effect.action,

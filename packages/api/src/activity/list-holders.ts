@@ -13,6 +13,7 @@ import {
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { memberLabel } from "../members/find-member.ts";
+import { openBoth } from "../teams/resolve-team.ts";
 
 const HASH_BYTES = 32;
 
@@ -21,18 +22,23 @@ export async function listHolders(
   request: daemon.HoldersRequest,
   signal: AbortSignal,
 ): Promise<daemon.HoldersReply> {
-  const store = node.open(request.store);
+  const stores = openBoth(node, request.store);
   const { file } = request;
   if (file !== undefined && !isFileRef(file)) throw new LatticeError("invalid-argument", "invalid file");
-  const { have, lack } = await node.custody.holdersOf(store, await findWrite(store, request, signal), file);
-  return { have: have.map(memberLabel), lack: lack.map(memberLabel) };
+  for (const store of stores.toReversed()) {
+    const write = await findWrite(store, request, signal);
+    if (write === undefined) continue;
+    const { have, lack } = await node.custody.holdersOf(store, write, file);
+    return { have: have.map(memberLabel), lack: lack.map(memberLabel) };
+  }
+  throw new LatticeError("not-found", "this node has no write with this hash");
 }
 
 async function findWrite(
   { history: { local } }: Store,
   { hash, timestamp }: daemon.HoldersRequest,
   signal: AbortSignal,
-): Promise<Intention> {
+): Promise<Intention | undefined> {
   if (hash.length !== HASH_BYTES)
     throw new LatticeError(
       "invalid-argument",
@@ -42,7 +48,5 @@ async function findWrite(
     timestamp > 0n
       ? (concatBytes(u64be(timestamp), hash) as IntentionId)
       : (await local.search(hash, signal)).find((each) => equalBytes(idHash(each), hash));
-  const record = id && local.get(id);
-  if (record === undefined) throw new LatticeError("not-found", "this node has no write with this hash");
-  return record.intention;
+  return id && local.get(id)?.intention;
 }

@@ -184,7 +184,7 @@ export class Attention {
     const concerns = standings.flatMap((standing): Finding[] => {
       const concern = lagOf(standing, nowMs);
       if (concern === undefined) return [];
-      const { key, isOnline, isOutdated, isFull, activeMs, heldCount } = standing;
+      const { key, isOnline, isFull, activeMs, heldCount } = standing;
       const known = before?.get(bytesKey(key));
       const sinceMs = known?.heldCount === heldCount ? known.sinceMs : nowMs;
       progress.set(bytesKey(key), { heldCount, sinceMs });
@@ -197,8 +197,8 @@ export class Attention {
             remedy: problem.remedy,
           },
         ];
-      // Pages come and go, and release 0.1 never confirms. Nobody here can change either.
-      if (route.startsWith("page") || (isOutdated && isOnline)) return [{ ...concern, verdict: "note" }];
+      // Pages come and go, and nobody here can change that.
+      if (route.startsWith("page")) return [{ ...concern, verdict: "note" }];
       // In a large team, changes also reach members that have no session with this node.
       const isNear = isOnline || nowMs - activeMs < SYNC_STALL_MS;
       return [

@@ -7,17 +7,7 @@ import { lastSeenText } from "../members/standing-text.ts";
 
 /** Undefined if the holder has the same changes as this node, in all stores that both keep. */
 export function lagOf(standing: Standing, nowMs: number): Finding | undefined {
-  const {
-    key: peer,
-    isOnline,
-    isAbsent,
-    isOutdated,
-    isAhead,
-    isFull,
-    outage,
-    apart,
-    lackedCount: count = 0,
-  } = standing;
+  const { key: peer, isOnline, isAbsent, isAhead, isFull, outage, apart, lackedCount: count = 0 } = standing;
   const about = (check: string, what: string): Finding => ({
     check,
     verdict: "warning",
@@ -35,10 +25,7 @@ export function lagOf(standing: Standing, nowMs: number): Finding | undefined {
   if (apart.length > 0) return about("member-behind", `is on another checkpoint of ${storesText(apart)}`);
   if (isAhead) return about("member-ahead", "has writes that this node lacks");
   if (hasAllWrites(standing)) return undefined;
-  return about(
-    "member-unknown",
-    `${isOutdated ? "has software too old to confirm" : "has not confirmed"} what it holds`,
-  );
+  return about("member-unknown", "has not confirmed what it holds");
 }
 
 /** A member may choose the stores that it keeps, so this is only a note. */

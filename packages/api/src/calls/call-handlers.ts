@@ -1,22 +1,33 @@
 /** Calls the methods of any store type with encoded messages. Pages serve these handlers too; see `internal.ts`. */
 import type { Store } from "@lattice/kernel";
 import { stateOf } from "@lattice/kernel/internal";
-import { LatticeError } from "@lattice/model";
+import { equalBytes, idText, LatticeError } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { positionOf, setPosition } from "@lattice/rpc/calling";
 import { decodeStoreRequest } from "@lattice/rpc/decoding";
 import type { StoreMethod } from "@lattice/store";
 import type { WithReasons } from "@lattice/rpc";
+import { openData, readyData, resolveTeam, untilData } from "../teams/resolve-team.ts";
 import { isFollowingFeed, whileMember } from "./change-feed.ts";
+import { gapOf, hasDataMoved, whileDataStays } from "./moving-data.ts";
 
+type Answer = WithReasons<Pick<daemon.CallReply, "message" | "warnings" | "writes">>;
+
+/** A command waits for the first sync as a query does, because its effect may depend on the state. */
 export async function call(
   node: NodeCore,
-  request: daemon.CallRequest,
+  request: daemon.CallRequest & { readonly atOnce?: boolean },
   signal: AbortSignal,
-): Promise<WithReasons<Pick<daemon.CallReply, "message" | "warnings" | "writes">>> {
+): Promise<Answer> {
+  const first = (request.atOnce === true ? untilData : untilDataSynced)(node, request.store);
+  if (first !== undefined) await first;
+  return await callNow(node, request, signal);
+}
+
+async function callNow(node: NodeCore, request: daemon.CallRequest, signal: AbortSignal): Promise<Answer> {
   const { store, method: name, message, stale } = request;
-  const opened = node.open(store);
+  const opened = openData(node, store);
   const { info, kind } = methodOf(opened, name);
   await node.noticeClock();
   const writes: daemon.OwnWrite[] = [];
@@ -32,10 +43,10 @@ export async function call(
     const isUntouched = known.code === "closed" && writes.length === 0;
     if (!isUntouched && !isRepaired(known, kind)) throw error;
     // A slow call may notice a switch only after its end.
-    const switched = node.whenReopened(store);
+    const switched = node.whenReopened(idText(opened.id));
     if (switched === undefined && (opened.isOpen || (await node.reopened(opened)) === undefined)) throw error;
     await switched;
-    return await call(node, request, signal);
+    return await callNow(node, request, signal);
   }
   // Otherwise, the reply could include a warning that no longer applies a moment later.
   if (kind === "command") await node.settleTimes(opened);
@@ -44,6 +55,25 @@ export async function call(
     warnings: opened.isOpen ? node.storeWarnings(opened) : [],
     writes,
   };
+}
+
+/** Like `untilData`, and then `untilFirstSync` for the store with the data. */
+export function untilDataSynced(node: NodeCore, text: string): Promise<void> | undefined {
+  const untilSynced = (store: Store | undefined): Promise<void> | undefined =>
+    (store && untilFirstSync(node, store))?.then(async () => {
+      await untilData(node, text);
+      // The first sync of a root may bring its data child.
+      const { data } = resolveTeam(node, text);
+      if (!equalBytes(data.row.id, store.id)) await untilSynced(data.store);
+    });
+  const ready = readyData(node, text);
+  if (ready !== undefined) return untilSynced(ready);
+  return untilData(node, text)?.then(() => untilSynced(resolveTeam(node, text).data.store));
+}
+
+/** Undefined if a call need not wait. Otherwise the caller looks the store up again, because the sync may switch it. */
+export function untilFirstSync(node: NodeCore, store: Store): Promise<void> | undefined {
+  return node.firstSync(store)?.then(() => node.whenAllSwitched());
 }
 
 /** Whether a call has met a damaged state, and can run again on the new one. A command may have written already. */
@@ -58,8 +88,8 @@ export async function* subscribe(
 ): AsyncIterable<Pick<daemon.CallReply, "message" | "resume">> {
   const { store } = request;
   for (let position = request.resume; ;) {
-    await node.whenSwitched(store);
-    const opened = node.open(store);
+    await untilData(node, store);
+    const opened = openData(node, store);
     let hasBegun = false;
     try {
       for await (const reply of eventsOf(node, opened, { ...request, resume: position }, signal)) {
@@ -68,6 +98,12 @@ export async function* subscribe(
         yield reply;
       }
     } catch (error) {
+      if (hasDataMoved(error)) {
+        position = new Uint8Array(0);
+        const gap = gapOf(methodOf(opened, request.method).info);
+        if (gap !== undefined) yield { message: gap, resume: position };
+        continue;
+      }
       // A stream that waits for changes ends when its store closes, but one that is still reading fails.
       const isCutOff = !opened.isOpen && LatticeError.from(error).code === "closed";
       const canResume = !hasBegun || position.length > 0;
@@ -76,12 +112,12 @@ export async function* subscribe(
     }
     // If a rebuild has closed the store, the stream continues on the new one, as after a lost connection.
     if (opened.isOpen || position.length === 0 || signal.aborted) return;
-    await node.whenSwitched(store);
-    if (node.resolve(store).store?.isOpen !== true) return;
+    await untilData(node, store);
+    if (resolveTeam(node, store).data.store?.isOpen !== true) return;
   }
 }
 
-/** Ends or fails when this `Store` closes. */
+/** Ends or fails when this `Store` closes. Also fails when a root gets a data child; see `hasDataMoved`. */
 export async function* eventsOf(
   node: NodeCore,
   store: Store,
@@ -91,8 +127,10 @@ export async function* eventsOf(
   const { info } = methodOf(store, name);
   const request = decodeStoreRequest(info.I, message, name);
   if (resume.length > 0) setPosition(info.I, request, resume);
-  const run = (until: AbortSignal): AsyncIterable<object> =>
+  const read = (until: AbortSignal): AsyncIterable<object> =>
     stateOf(store).subscribe(info.localName, request, { signal: until, stale });
+  const run = (until: AbortSignal): AsyncIterable<object> =>
+    store.parent === undefined ? whileDataStays(node, store, { signal: until, run: read }) : read(until);
   const events = isFollowingFeed(info, request) ? whileMember(node, store, { signal, run }) : run(signal);
   for await (const event of events)
     yield { message: info.O.toBinary(event), resume: positionOf(info.O, event) };

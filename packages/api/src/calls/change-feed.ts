@@ -1,6 +1,5 @@
 /** Ends a change feed that waits for writes which cannot come: a removed node can read its copy, but gets no more. */
 import type { Store } from "@lattice/kernel";
-import { later } from "@lattice/model/internal/later";
 import type { NodeCore } from "@lattice/node";
 import type { StoreMethod } from "@lattice/store";
 import { FEED_CHECK_MS } from "../limits.ts";
@@ -26,7 +25,7 @@ export async function* whileMember(
   const check = (): void => {
     try {
       if (store.isOpen) node.departures.assertInside(store);
-      cancel = later(FEED_CHECK_MS, check);
+      cancel = node.after(FEED_CHECK_MS, check);
     } catch (error) {
       removed.abort(error);
     }

@@ -6,6 +6,7 @@ import type { NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 import { decodeStoreRequest } from "@lattice/rpc/decoding";
+import { openData, resolveTeam, untilData } from "../teams/resolve-team.ts";
 import { isRepaired, methodOf } from "./call-handlers.ts";
 
 /** All stores of a node share one bound on scratch states. */
@@ -17,7 +18,7 @@ export async function callAt(
   signal: AbortSignal,
 ): Promise<WithReasons<Pick<daemon.CallReply, "message" | "warnings">>> {
   const { store, method: name, message, atMs } = request;
-  const opened = node.open(store);
+  const opened = openData(node, store);
   const method = methodOf(opened, name);
   const { I, O } = method.info;
   await node.noticeClock();
@@ -29,8 +30,8 @@ export async function callAt(
     const error = LatticeError.from(cause);
     // A rebuild closes the store, and a replay takes long enough to meet one.
     if (error.code !== "closed" && !isRepaired(error, method.kind)) throw cause;
-    await node.whenSwitched(store);
-    const { store: reopened } = node.resolve(store);
+    await untilData(node, store);
+    const reopened = resolveTeam(node, store).data.store;
     if (reopened === opened || reopened?.isOpen !== true) throw cause;
     return await callAt(node, request, signal);
   }
@@ -41,7 +42,7 @@ export async function restoreStore(
   { store, atMs, prefix, dryRun }: daemon.RestoreStoreRequest,
   signal: AbortSignal,
 ): Promise<WithReasons<daemon.RestoreStoreReply>> {
-  const opened = node.open(store);
+  const opened = openData(node, store);
   await node.noticeClock();
   const report = await pastOf(node).restore(opened, {
     atMs: timeOf(atMs),
@@ -63,7 +64,7 @@ export async function revertWrites(
   { store, writes, dryRun }: daemon.RevertRequest,
   signal: AbortSignal,
 ): Promise<WithReasons<daemon.RevertReply>> {
-  const opened = node.open(store);
+  const opened = openData(node, store);
   await node.noticeClock();
   const report = await pastOf(node).revert(opened, { writes, dryRun, signal });
   await node.settleTimes(opened);

@@ -1,5 +1,5 @@
 /** Implements `StoreService.Pipeline`. */
-import { reasonOf } from "@lattice/model";
+import { idText, reasonOf } from "@lattice/model";
 import type { PipelinedCall, Store } from "@lattice/kernel";
 import { stateOf } from "@lattice/kernel/internal";
 import type { Node } from "@lattice/node";
@@ -7,21 +7,24 @@ import type { daemon } from "@lattice/proto";
 import { decodeStoreRequest } from "@lattice/rpc/decoding";
 import type { WithReasons } from "@lattice/rpc";
 import { PIPELINE_REPLY_BYTES } from "../limits.ts";
-import { isRepaired, methodOf } from "./call-handlers.ts";
+import { openData } from "../teams/resolve-team.ts";
+import { isRepaired, methodOf, untilDataSynced } from "./call-handlers.ts";
 
 export async function pipeline(
   node: Node,
   { store, calls, stale }: daemon.PipelineRequest,
   signal: AbortSignal,
 ): Promise<WithReasons<daemon.PipelineReply>> {
-  const opened = node.open(store);
+  const first = untilDataSynced(node, store);
+  if (first !== undefined) await first;
+  const opened = openData(node, store);
   await node.noticeClock();
   const { replies, error } = await stateOf(opened).pipeline(decodeCalls(opened, calls), { signal, stale });
   const failed = calls[replies.length];
   const isRepeated =
     error?.code === "closed" ||
     (error?.code === "corrupt" && isRepaired(error, methodOf(opened, failed!.method).kind));
-  const switched = isRepeated ? node.whenSwitched(store) : undefined;
+  const switched = isRepeated ? node.whenSwitched(idText(opened.id)) : undefined;
   if (switched !== undefined) {
     // A rebuild has closed the store between two calls, so the others run on the new one.
     await switched;

@@ -1,8 +1,2 @@
 /** Checks and imports the files that `StoreService.Export` writes. */
-export {
-  EXPORT_MAGIC,
-  importExport,
-  verifyExport,
-  type Imported,
-  type ImportOptions,
-} from "@lattice/rpc/backup";
+export { importExport, verifyExport, type Imported } from "@lattice/rpc/backup";

@@ -2,7 +2,6 @@
 export {
   downloadFile,
   fileTooLarge,
-  smallOrStream,
   uploadFile,
   type DownloadOptions,
   type UploadOptions,

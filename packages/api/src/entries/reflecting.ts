@@ -1,22 +1,2 @@
 /** Supports store types that a client was not built with. Runs in browsers. */
-export {
-  elementOf,
-  hasPresence,
-  HELP_OPTION,
-  helpOf,
-  isBytes,
-  isIdField,
-  isLong,
-  isRepeated,
-  messageTypesOf,
-  NAMED_OPTION,
-  setValue,
-  SUMMARY_OPTION,
-  timeFormOf,
-  valueOf,
-  type ElementInfo,
-  type MessageTypes,
-  type ReflectedMessage,
-  type ReflectedType,
-  type TimeForm,
-} from "@lattice/rpc/reflecting";
+export { messageTypesOf } from "@lattice/rpc/reflecting";

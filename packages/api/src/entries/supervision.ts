@@ -1,2 +1,2 @@
 /** Health checks and reflection for any gRPC server, without the rest of the API, so that it starts fast. */
-export { Health, Reflection } from "@lattice/rpc/supervision";
+export { Reflection } from "@lattice/rpc/supervision";

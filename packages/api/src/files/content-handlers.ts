@@ -7,12 +7,13 @@ import type { Store } from "@lattice/kernel";
 import { isFileRef, LatticeError, type FileRef } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
+import { openBoth, openData, untilData } from "../teams/resolve-team.ts";
 
 export async function putChunk(
   node: NodeCore,
   { store, data }: daemon.PutChunkRequest,
 ): Promise<daemon.PutChunkReply> {
-  return await node.acrossSwitches(node.open(store), async (opened) => ({
+  return await node.acrossSwitches(openData(node, store), async (opened) => ({
     hash: await (await node.filesToWrite(opened)).addChunk(data),
   }));
 }
@@ -21,7 +22,7 @@ export async function putFile(
   node: NodeCore,
   { store, size, chunkHashes }: daemon.PutFileRequest,
 ): Promise<FileRef> {
-  return await node.acrossSwitches(node.open(store), async (opened) =>
+  return await node.acrossSwitches(openData(node, store), async (opened) =>
     (await node.filesToWrite(opened)).addFile(size, chunkHashes),
   );
 }
@@ -31,8 +32,8 @@ export async function* readFile(
   { store: text, file: given, offset, length }: daemon.ReadFileRequest,
   signal: AbortSignal,
 ): AsyncIterable<daemon.FilePart> {
-  await node.whenSwitched(text);
-  const store = node.open(text);
+  await untilData(node, text);
+  const store = openData(node, text);
   const file = checkedFile(given);
   store.gate.assert("use");
   if (offset > file.size)
@@ -59,8 +60,9 @@ export async function freeFiles(
   node: NodeCore,
   { store }: daemon.StoreRequest,
 ): Promise<daemon.FreeFilesReply> {
-  const files = await filesOf(node, node.open(store));
-  return { size: BigInt(await files.free()) };
+  let size = 0;
+  for (const each of openBoth(node, store)) size += await (await filesOf(node, each)).free();
+  return { size: BigInt(size) };
 }
 
 export async function filesOf({ files }: NodeCore, store: Store): Promise<StoreFiles> {

@@ -1,11 +1,13 @@
 /** Implements the methods of `StoreService` for files. */
 import type { FilesStatus } from "@lattice/files";
+import type { Store } from "@lattice/kernel";
 import { encodeFileRef, equalBytes, LatticeError } from "@lattice/model";
 import { checkFiles, type Node } from "@lattice/node";
 import { daemon, type StoreServiceClient } from "@lattice/proto";
 import type { Handlers, WithReasons } from "@lattice/rpc";
 import { filesOf, freeFiles, putChunk, putFile, readFile } from "./content-handlers.ts";
 import { pageOf } from "../list-page.ts";
+import { openBoth, openData } from "../teams/resolve-team.ts";
 
 const NAME_COUNT_MAX = 4;
 
@@ -35,8 +37,16 @@ export function fileHandlers(node: Node): FileHandlers {
     },
     freeFiles: (request) => freeFiles(node, request),
     dropFiles: (request, { signal }) => dropFiles(node, request, signal),
-    checkFiles: ({ store }, { signal }) =>
-      checkFiles(node.files, node.familyOf(node.open(store)).open[0]!, signal),
+    checkFiles: async ({ store }, { signal }) => {
+      const stores: Store[] = openBoth(node, store);
+      const parts = node.familyOf(stores[0]!).open.filter((part) => stores.includes(part.store));
+      const verdicts = await Promise.all(parts.map((part) => checkFiles(node.files, part, signal)));
+      return {
+        fileCount: verdicts.reduce((sum, { fileCount }) => sum + fileCount, 0),
+        problems: verdicts.flatMap(({ problems }) => problems),
+        warnings: verdicts.flatMap(({ warnings }) => warnings),
+      };
+    },
   };
 }
 
@@ -57,7 +67,7 @@ async function listFiles(
   node: Node,
   request: daemon.ListFilesRequest,
 ): Promise<WithReasons<daemon.ListFilesReply>> {
-  const store = node.open(request.store);
+  const store = openData(node, request.store);
   // Its children may have files, and follow its mode.
   if (store.type.files === undefined)
     return daemon.ListFilesReply.create({ fetch: node.fetchModes.of(store) });

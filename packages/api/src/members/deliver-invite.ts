@@ -19,8 +19,6 @@ const REACH_NAMES = { machine: "machine", private: "network", public: "internet"
 interface Invite {
   readonly store: Store;
   readonly made: MadeInvite;
-  /** For errors. */
-  readonly role: string;
 }
 
 /** Refuses before an invite is written that `deliverInvite` would have to withdraw. */
@@ -68,7 +66,7 @@ export async function deliverInvite(
 }
 
 /** Returns the admitters that have confirmed the invite. It waits for a keeper that is connected, and for others only if it must. */
-async function passOn(node: NodeCore, { store, made, role }: Invite, caller: Caller): Promise<PubKey[]> {
+async function passOn(node: NodeCore, { store, made }: Invite, caller: Caller): Promise<PubKey[]> {
   const { signal, pageCanDial } = caller;
   const isNeeded = needsAdmitter(node, store, caller);
   if (
@@ -80,13 +78,9 @@ async function passOn(node: NodeCore, { store, made, role }: Invite, caller: Cal
       reason`no member has a lasting address for pages: ${advice("admit-pages", "set the option browsers on a node")}`,
     );
   const admitters = made.helpers
-    .filter(({ canAdmit, addresses }) => canAdmit && addresses.some(pageCanDial ?? Boolean))
+    .filter(({ addresses }) => addresses.some(pageCanDial ?? Boolean))
     .map(({ peer }) => peer);
-  if (isNeeded && admitters.length === 0)
-    throw new LatticeError(
-      "failed-precondition",
-      `a page invites through a node, and knows none that may admit a new ${role}: make a node an ${role === "owner" ? role : "admin"}`,
-    );
+  if (isNeeded && admitters.length === 0) await refuseWithoutAdmitter(node, store);
   const waitFor = async (wanted: readonly PubKey[], timeoutMs: number): Promise<PubKey[]> => {
     const among = (holders: readonly PubKey[]): PubKey[] => holders.filter((each) => has(wanted, each));
     return among(await node.holdings.wait(store, (all) => among(all).length > 0, { timeoutMs, signal }));

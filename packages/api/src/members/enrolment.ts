@@ -10,6 +10,8 @@ export function isEnrolment(members: SystemState, device: PubKey, id: IntentionI
   const admission = members.admissionOf(device);
   const author = admission && equalBytes(admission, id) ? authorOf(members, id) : undefined;
   if (author === undefined || members.kindOf(author) === KeyKind.UNSPECIFIED) return false;
+  // A ticket is not a key of the person that its user founds.
+  if (members.isTicket(author)) return equalBytes(members.personOf(device), device);
   const first = members.keysOf(author).find((key) => members.kindOf(key) === KeyKind.UNSPECIFIED);
   return first !== undefined && equalBytes(first, device);
 }
@@ -19,7 +21,16 @@ export function granterOf(members: SystemState, member: PubKey): PubKey {
   const { id, by } = members.lastChangeOf(member)!;
   const isByPhrase = members.kindOf(by) === KeyKind.RECOVERY && isEnrolment(members, member, id);
   const key = isByPhrase ? (authorOf(members, members.admissionOf(by)) ?? member) : by;
-  return (members.invite(keyInviteId(key))?.inviter as PubKey | undefined) ?? key;
+  return inviterOf(members, key) ?? key;
+}
+
+/** A ticket belongs to no person, so its inviter stands behind what it signs. */
+export function signerOf(members: SystemState, author: PubKey): PubKey {
+  return (members.isTicket(author) ? inviterOf(members, author) : undefined) ?? author;
+}
+
+function inviterOf(members: SystemState, key: PubKey): PubKey | undefined {
+  return members.invite(keyInviteId(key))?.inviter as PubKey | undefined;
 }
 
 /** Undefined for the genesis, which is not an op. */

@@ -21,6 +21,8 @@ export interface Named extends Pick<Member, "key" | "name"> {
   readonly personName: string;
   /** Such as "Ben (laptop)", also if `name` is only "Ben". */
   readonly fullName: string;
+  /** The keys that stand for the whole person: its id, and those of its recovery phrases. A keeper has none. */
+  readonly personKeys?: readonly PubKey[];
 }
 
 export function namedIn(system: SystemState, members: readonly Member[]): Named[] {
@@ -30,6 +32,10 @@ export function namedIn(system: SystemState, members: readonly Member[]): Named[
     person: system.personOf(key),
     personName: system.personName(key),
     fullName: fullNameOf(system, key),
+    personKeys: [
+      system.personOf(key),
+      ...system.keysOf(key).filter((each) => system.kindOf(each) === KeyKind.RECOVERY),
+    ],
   }));
 }
 
@@ -79,10 +85,11 @@ export function findPerson(
   }
   // The name of a person must not bring back a device that was removed alone.
   const whole = found.find(({ key }) => !hasGoneAlone(system, key));
-  const isByName = purpose === "readmit" && personName === member;
-  const phrase = whole === undefined && isByName ? returningKeyOf(system, found[0].key) : undefined;
+  const isById = !found.some((each) => hasName(each) || isKeyOf(member, each.key));
+  const isReturning = purpose === "readmit" && (personName === member || isById);
+  const phrase = whole === undefined && isReturning ? returningKeyOf(system, found[0].key) : undefined;
   if (phrase !== undefined) return phrase;
-  const isOfPerson = found.length > 1 || (found[0].name !== member && found[0].personName === member);
+  const isOfPerson = isById || found.length > 1 || (found[0].name !== member && personName === member);
   if (whole !== undefined || !isOfPerson) return (whole ?? found[0]).key;
   const [device] = system.devicesOf(found[0].key);
   if (device !== undefined || purpose !== "readmit") return device ?? found[0].key;
@@ -94,13 +101,17 @@ export function findPerson(
 }
 
 /**
- * Returns the devices that a word means: one, or all those of a person. Members choose their own names, so a name must not take
- * precedence over the key of another member.
+ * Returns the devices that a word means: one, or all those of a person. Every call that takes a member asks this function, so
+ * they all take the same names, keys and ids. Members choose their own names, so a name must not take precedence over the key of
+ * another member.
  */
 export function findDevices(word: string, members: readonly Named[], purpose: string): [Named, ...Named[]] {
+  // The id of a person without a phrase is the key of their first device, which must still name that device alone.
+  const isDevice = members.some(({ key }) => isKeyOf(word, key));
   const found = members.filter(
-    ({ name, personName, fullName, key }) =>
-      (word !== "" && [name, personName, fullName].includes(word)) || isKeyOf(word, key),
+    ({ name, personName, fullName, key, personKeys = [] }) =>
+      (word !== "" && [name, personName, fullName].includes(word)) ||
+      (isDevice ? [key] : personKeys).some((each) => isKeyOf(word, each)),
   );
   const [first, ...others] = found;
   if (first === undefined) {

@@ -17,7 +17,7 @@ import type { Node } from "@lattice/node";
 import { daemon } from "@lattice/proto";
 import { roleName, type Member, type SystemState } from "@lattice/systemstore";
 import type { WithReasons } from "@lattice/rpc";
-import { personOf, toPhrase } from "./person-messages.ts";
+import { peopleIn, personOf, toPhrase } from "./person-messages.ts";
 import { keepersOf, namedHolders } from "../keepers/holders.ts";
 import { granterOf } from "./enrolment.ts";
 import { findDevices } from "./find-member.ts";
@@ -55,7 +55,6 @@ export async function listPeers(
     ...toHolder(member),
     role: roleName(member.role),
     ...grantOf(members, member.key),
-    ...(node.isOutdated(member.key) && { outdated: true }),
     ...personField(node, store, member.key),
     outranked:
       store.roster.can(node.self, "admin") &&
@@ -69,6 +68,8 @@ export async function listPeers(
   return {
     peers,
     ...(phrases.length > 0 && { phrases: { phrases } }),
+    people: isFirstPage ? peopleIn(node, store) : [],
+    ...(node.rootOf(store).roster.isLastOwner(node.self) && { onlyOwner: true }),
     keepers: isFirstPage ? keepersOf(node, store).map(toHolder) : [],
     next,
     former: former.map((member) => ({
@@ -175,8 +176,7 @@ async function copySteps(
       const standing = standings.find((each) => bytesKey(each.key) === key);
       if (standing === undefined || standing.verdict === "complete") return [key, faults];
       const text = `it ${copyText(standing)}`;
-      const isFault =
-        standing.verdict === "behind" || (standing.verdict === "unknown" && !standing.isOutdated);
+      const isFault = standing.verdict === "behind" || standing.verdict === "unknown";
       const remedy = standing.outage
         ? "tell its operator"
         : standing.isFull

@@ -1,9 +1,32 @@
 /** The messages about the person and the phrases of a member. */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, hlcToMs, idTimestamp, type PubKey } from "@lattice/model";
-import type { NodeCore } from "@lattice/node";
+import { bytesKey, equalBytes, hlcToMs, idTimestamp, type PubKey } from "@lattice/model";
+import { roleOfPerson, type NodeCore } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import { roleName } from "@lattice/systemstore";
+
+/** People with a present device come first. */
+export function peopleIn(node: NodeCore, store: Store): daemon.StorePerson[] {
+  const root = node.rootOf(store);
+  const { system, roster } = root;
+  const formerKeys = system.formerMembers().map(({ key }) => key);
+  const former = new Set(formerKeys.map(bytesKey));
+  const keys = [...system.members().map(({ key }) => key), ...formerKeys];
+  return Array.from(Map.groupBy(keys, (key) => bytesKey(system.personOf(key))).values(), (group) => {
+    const key = group[0]!;
+    const id = system.personOf(key);
+    const devices = [...system.devicesOf(key)];
+    return {
+      id,
+      name: system.personName(key),
+      role: devices.length === 0 ? "" : roleName(roleOfPerson(root, key)),
+      devices,
+      formerDevices: system.keysOf(key).filter((each) => former.has(bytesKey(each))),
+      own: equalBytes(id, system.personOf(node.self)),
+      onlyOwner: devices.some((device) => roster.isLastOwner(device, { isPerson: true })),
+    };
+  });
+}
 
 /** Undefined if the store has no people. */
 export function personOf(node: NodeCore, store: Store, key: PubKey): daemon.PeerPerson | undefined {

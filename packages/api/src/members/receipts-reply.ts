@@ -1,10 +1,20 @@
 /** Puts into words who holds what of a store and those below it. The command line and the page show these texts as they are. */
-import { advice, bytesKey, counted, equalBytes, joinReasons, reason, type Reason } from "@lattice/model";
+import {
+  advice,
+  bytesKey,
+  counted,
+  equalBytes,
+  idText,
+  joinReasons,
+  reason,
+  type Reason,
+} from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { CustodyReport, Node, PartReport, Standing } from "@lattice/node";
 import { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 import { KeyKind } from "@lattice/systemstore";
+import { openBoth } from "../teams/resolve-team.ts";
 import { standingText } from "./standing-text.ts";
 
 /** `awayMs` is 0 for the default. */
@@ -43,18 +53,24 @@ export async function receiptsReply(
 
 function authorCounts(node: Node, store: Store, member: Uint8Array): daemon.AuthorCounts {
   const names = node.membersOf(store);
-  const seqs = node.holdings.confirmed(store).find((each) => equalBytes(each.member, member))?.seqs ?? [];
-  const confirmed = new Map(seqs.map(({ author, seq }) => [bytesKey(author), seq]));
-  const written = store.history.local.tips().filter(({ seq }) => seq > 0);
-  return {
-    authors: [...Map.groupBy(written, ({ author }) => bytesKey(author))].map(([key, tips]) => ({
-      author: tips[0]!.author,
-      name:
-        names.kindOf(tips[0]!.author) === KeyKind.INVITE ? "an invite" : names.memberName(tips[0]!.author),
-      seq: BigInt(Math.max(...tips.map(({ seq }) => seq))),
-      confirmedSeq: BigInt(confirmed.get(key) ?? 0),
-    })),
-  };
+  const byAuthor = new Map<string, daemon.AuthorCounts["authors"][number]>();
+  // Each store of a team counts the writes of an author from 1, so the two numbers add up.
+  for (const each of openBoth(node, idText(store.id))) {
+    const seqs = node.holdings.confirmed(each).find((held) => equalBytes(held.member, member))?.seqs ?? [];
+    const confirmed = new Map(seqs.map(({ author, seq }) => [bytesKey(author), seq]));
+    const written = each.history.local.tips().filter(({ seq }) => seq > 0);
+    for (const [key, tips] of Map.groupBy(written, ({ author }) => bytesKey(author))) {
+      const { author } = tips[0]!;
+      const before = byAuthor.get(key) ?? { seq: 0n, confirmedSeq: 0n };
+      byAuthor.set(key, {
+        author,
+        name: names.kindOf(author) === KeyKind.INVITE ? "an invite" : names.memberName(author),
+        seq: before.seq + BigInt(Math.max(...tips.map(({ seq }) => seq))),
+        confirmedSeq: before.confirmedSeq + BigInt(confirmed.get(key) ?? 0),
+      });
+    }
+  }
+  return { authors: [...byAuthor.values()] };
 }
 
 function toMemberReceipt(standing: Standing, nowMs: number): daemon.MemberReceipt {
@@ -135,11 +151,13 @@ function closedTexts({ closed }: CustodyReport): string[] {
 }
 
 function childrenOf({
-  parts: [, ...children],
+  parts: [top, ...below],
   standings,
   closed,
   absent,
 }: CustodyReport): WithReasons<daemon.ChildCopies>[] {
+  // The data of a team has the team's path, and the summary covers it.
+  const children = below.filter(({ path }) => path !== top?.path);
   const open = children.map((part) => {
     const writes = part.unconfirmedCount > 0 && standings.length > 0 ? [onlyHereText([part])] : [];
     return {

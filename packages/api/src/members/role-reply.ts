@@ -1,21 +1,18 @@
 /** The messages about a change of a role. */
 import type { Store } from "@lattice/kernel";
 import type { PubKey } from "@lattice/model";
-import { riskText, type MemberReadiness, type RoleOutcome, type StoreCut } from "@lattice/node";
+import { riskText, type RoleOutcome, type StoreCut } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
-import { roleName, type SystemState } from "@lattice/systemstore";
+import { roleName } from "@lattice/systemstore";
 import { memberLabel } from "./find-member.ts";
-
-/** The values of `MemberReadiness.Readiness`. Importing them would bring all message classes into pages. */
-const READINESS = { unknown: 0, ready: 1, waiting: 2 } as const;
 
 export function toRoleReply(
   { system: members }: Store,
   member: PubKey,
   outcome: RoleOutcome,
 ): WithReasons<daemon.RoleReply> {
-  const { from, to, cut, raisesFence, outdated, atRisk = [], devices, warnings = [] } = outcome;
+  const { from, to, cut, atRisk = [], devices, warnings = [] } = outcome;
   return {
     peer: member,
     name: members.personName(member),
@@ -30,13 +27,11 @@ export function toRoleReply(
       cut: isCut,
     })),
     openInviteCount: cut?.openInviteCount ?? 0,
-    raisesFence,
     devices: members.hasPeople()
       ? devices.map((key) => memberLabel({ key, name: members.memberName(key) }))
       : [],
     warnings: [...warnings],
     atRisk: atRisk.map(riskText),
-    outdated: outdated.map((each) => toReadiness(members, each)),
   };
 }
 
@@ -50,11 +45,4 @@ export function toStoreCut(cut: StoreCut): daemon.StoreCut {
     onlyMemberCount: BigInt(cut.onlyMemberCount),
     ...(cut.finalCount > 0 && { finalCount: BigInt(cut.finalCount) }),
   };
-}
-
-export function toReadiness(
-  names: SystemState,
-  { peer, readiness }: MemberReadiness,
-): daemon.MemberReadiness {
-  return { peer, name: names.memberName(peer), readiness: READINESS[readiness] };
 }

@@ -19,11 +19,10 @@ export function lastSeenText({ activeMs }: Standing, nowMs: number): string {
 }
 
 export function copyText(standing: Standing): string {
-  const { verdict, isAbsent, isOutdated, lackedCount, hasOwnWrites, lackedFileCount, apart } = standing;
+  const { verdict, isAbsent, lackedCount, hasOwnWrites, lackedFileCount, apart } = standing;
   if (verdict === "complete") return "has everything";
   if (isAbsent) return "does not keep this store";
-  if (lackedCount === undefined && apart.length === 0)
-    return `cannot confirm (${isOutdated ? "older software" : "no receipt yet"})`;
+  if (lackedCount === undefined && apart.length === 0) return "cannot confirm (no receipt yet)";
   const stores = [
     ...listed("does not keep", standing.notKept),
     ...listed("has not confirmed", standing.unconfirmed),

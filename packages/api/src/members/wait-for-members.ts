@@ -16,6 +16,7 @@ import type { WithReasons } from "@lattice/rpc";
 import { WAIT_MS, WAIT_MS_MAX } from "../limits.ts";
 import { checkedFile, filesOf } from "../files/content-handlers.ts";
 import { namedHolders } from "../keepers/holders.ts";
+import { openBoth, openData } from "../teams/resolve-team.ts";
 import { findDevices, memberLabel } from "./find-member.ts";
 import { REFUSES_DEVICE, standingText } from "./standing-text.ts";
 
@@ -36,7 +37,7 @@ export async function waitForMembers(
   request: daemon.WaitRequest,
   signal: AbortSignal,
 ): Promise<WithReasons<daemon.WaitReply>> {
-  const store = node.open(request.store);
+  const [store, data = store] = openBoth(node, request.store);
   const quorum = parseQuorum(request.members, node, store);
   const timeoutMs = Number(request.timeoutMs) || WAIT_MS;
   if (timeoutMs > WAIT_MS_MAX)
@@ -44,7 +45,7 @@ export async function waitForMembers(
   const files = request.files.map(checkedFile);
   if (request.dryRun) return { holders: [], warnings: [] };
   // It throws if the store cannot hold files.
-  if (files.length > 0) await filesOf(node, store);
+  if (files.length > 0) await filesOf(node, openData(node, request.store));
   const { closed, absent } = request.oneWrite ? { closed: [], absent: [] } : node.familyOf(store);
   const [unopened] = closed;
   if (unopened !== undefined && quorum.count > 1)
@@ -54,10 +55,14 @@ export async function waitForMembers(
     );
   const shortfall = (holders: readonly PubKey[]): number => quorum.count - heldCount(quorum, holders);
   const scope = request.oneWrite ? "write" : "family";
-  const parts = await node.custody.wait(store, { shortfall, scope, files, timeoutMs, signal });
+  const parts = await node.custody.wait(store, { shortfall, scope, data, files, timeoutMs, signal });
   const failed = parts.find(({ short }) => short !== undefined);
   if (failed !== undefined)
-    throw await failureOf(node, failed, { quorum, isTop: failed === parts[0], oneWrite: request.oneWrite });
+    throw await failureOf(node, failed, {
+      quorum,
+      isTop: failed.path === parts[0]!.path,
+      oneWrite: request.oneWrite,
+    });
   const hasAll = (key: PubKey): boolean =>
     parts.every(({ holders }) => holders.some((each) => equalBytes(each, key)));
   return {

@@ -1,11 +1,12 @@
 /** Implements `Notify` and `WatchNotices` of `StoreService` (notices.md). Pages run it too, so it imports messages only as types. */
 import type { Store } from "@lattice/kernel";
-import { fromHex, LatticeError, toHex, type PubKey } from "@lattice/model";
+import { fromHex, LatticeError, type PubKey } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import { NoticeSender, NoticeWatcher, ROWS_TYPE } from "@lattice/node/internal/notices";
 import type { daemon } from "@lattice/proto";
 import type { SystemState } from "@lattice/systemstore";
 import { findDevices, memberLabel, namedIn } from "../members/find-member.ts";
+import { openData } from "../teams/resolve-team.ts";
 
 export async function notify(node: NodeCore, request: daemon.NotifyRequest): Promise<daemon.NotifyReply> {
   const { to, title, body, url, tag } = request;
@@ -49,12 +50,11 @@ export async function* watchNotices(
   }
 }
 
-/** The root of a team stands for the child with its tables, because apps listen there. */
+/** A notice is a write of the store with the tables, because apps listen there. */
 function carrierOf(node: NodeCore, name: string): Store {
-  const data = node.dataChildOf(node.resolve(name));
-  const store = node.open(data === undefined ? name : toHex(data.row.id));
+  const store = openData(node, name);
   const { type } = store.type;
-  // The store type gets the empty op of a notice, also in older releases. Only this type is known to ignore it.
+  // The store type gets the empty op of a notice. Only this type is known to ignore it.
   if (type === ROWS_TYPE) return store;
   throw new LatticeError(
     "failed-precondition",
@@ -72,14 +72,7 @@ function findRecipient(word: string, members: SystemState): PubKey {
     [name, personName, fullName].includes(word),
   );
   const devices = isTaken ? present : [...present, ...namedIn(members, members.formerMembers())];
-  const people = devices.map((device) => ({
-    ...device,
-    key: device.person,
-    name: "",
-    personName: "",
-    fullName: "",
-  }));
-  return findDevices(word, [...devices, ...people], "notify")[0].person;
+  return findDevices(word, devices, "notify")[0].person;
 }
 
 function personLabel(members: SystemState, key: PubKey): string {

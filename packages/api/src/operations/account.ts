@@ -31,7 +31,9 @@ export const account: Operations<"account"> = {
       if (team.name.trim() === "") throw new LatticeError("invalid-argument", "a team needs a name");
       const keeper = address || token ? { address, token, signal: caller.signal } : undefined;
       const wanted = { ...team, keeper, windowMs: windowMs === undefined ? undefined : Number(windowMs) };
-      const entry = await (await namedAccount(node, caller)).createTeam(wanted);
+      const entry = await (
+        await namedAccount(node, caller)
+      ).createTeam({ ...wanted, mayShareName: caller.mayShareNames });
       return { ...toStore(node, entry), warnings: node.nameClashes.of(entry) };
     },
   },
@@ -40,7 +42,7 @@ export const account: Operations<"account"> = {
     defaults: { store: "", name: "", acceptIncomplete: false, withoutAccount: false },
     optional: { token: "", keeper: "", phrase: "", relations: "" },
     async run(node, { store, keeper: address, token, ...choices }, caller) {
-      const { signal, isPage } = caller;
+      const { signal, isPage, mayShareNames: mayShareName } = caller;
       if (choices.name.trim() === "") throw new LatticeError("invalid-argument", "a team needs a name");
       // Nobody could join a page's team without a keeper.
       const keeper = isPage || (address ?? token) !== undefined ? { address, token, signal } : undefined;
@@ -48,7 +50,7 @@ export const account: Operations<"account"> = {
       if (!choices.withoutAccount) await namedAccount(node, caller);
       if (root.system.memberKeys().length + node.keepersOf(root).length > 1)
         await node.whenOnline(root, signal);
-      const copy = await node.service(TeamCopier).copy(root, { ...choices, keeper, signal });
+      const copy = await node.service(TeamCopier).copy(root, { ...choices, keeper, mayShareName, signal });
       return { ...toStore(node, copy), warnings: [...copy.warnings] };
     },
   },
@@ -76,6 +78,9 @@ export const account: Operations<"account"> = {
             phraseSaved: false,
             saved: false,
             teams: [],
+            unlistedTeams: refresh
+              ? (await (await node.account()).status({ isFresh: true })).unlistedTeams.map(toTeam)
+              : [],
             devices: [],
             ...withCodes([]),
             keepers: [],
@@ -113,9 +118,10 @@ export const account: Operations<"account"> = {
   renewAccount: {
     kind: "write",
     defaults: { force: false },
-    async run(node, { force }, { signal }) {
-      const own = await node.account();
-      return await withNotes(own, await own.renew({ force, signal }));
+    optional: { oldPhrase: "" },
+    async run(node, { force, oldPhrase }, caller) {
+      const own = await namedAccount(node, caller);
+      return await withNotes(own, await own.renew({ force, oldPhrase, signal: caller.signal }));
     },
   },
   linkDevice: {
@@ -126,7 +132,7 @@ export const account: Operations<"account"> = {
       const made = await own.link((root) =>
         assertOnline(node, root, caller).then(() => node.people.addDevice(root)),
       );
-      return await deliverInvite(node, { store: own.open(), made, role: "device" }, caller);
+      return await deliverInvite(node, { store: own.open(), made }, caller);
     },
   },
   awaitLink: {
@@ -145,7 +151,7 @@ export const account: Operations<"account"> = {
       const join = (): Promise<{ isDone: boolean }> => own.join(link, { name, signal });
       const { result, warnings } = bringTeams
         ? await own.move({ ...choices, phrase: own.phraseOfLink(link, phrase), signal }, join)
-        : { result: await join(), warnings: [] };
+        : await own.giveWay({ link, signal }, join);
       return { name: node.name, done: result.isDone, account: await withNotes(own, warnings) };
     },
   },
@@ -158,7 +164,7 @@ export const account: Operations<"account"> = {
       const request = { ...choices, keeper: keeper || undefined, signal: caller.signal };
       const { result: missing, warnings } = bringTeams
         ? await own.move({ ...request, oldPhrase }, () => own.recover(request))
-        : { result: await own.recover(request), warnings: [] };
+        : await own.giveWay({ phrase: request.phrase, signal: caller.signal }, () => own.recover(request));
       const failures = missing.map((each) => coded("team-missing", { team: each.team }, failureText(each)));
       return { account: await withNotes(own, warnings), failures };
     },
@@ -232,14 +238,9 @@ async function toAccount(own: Account, isFresh = false): Promise<WithReasons<dae
     saved: isSaved,
     ...(gaps[0] && { whyUnsaved: gaps[0].reason }),
     ...(gaps.some(({ kind }) => kind !== "unkept") && { needsMoreThanKeeper: true }),
-    teams: teams.map(({ genesisHash, role, isSaved: saved, isRoleUnconfirmed, ...team }) => ({
-      ...team,
-      ...(isRoleUnconfirmed && { roleUnconfirmed: true }),
-      id: storeIdOf(genesisHash),
-      role: roleName(role),
-      saved,
-      copies: [...team.copies],
-    })),
+    ...(status.isImplicit && { implicit: true }),
+    teams: teams.map(toTeam),
+    unlistedTeams: status.unlistedTeams.map(toTeam),
     devices: devices.map(({ key: peer, name: device, isSelf: self, hasEverything }) => ({
       peer,
       name: device,
@@ -249,5 +250,27 @@ async function toAccount(own: Account, isFresh = false): Promise<WithReasons<dae
     keepers: [...keepers],
     backupGaps: backupGaps.map((gap) => gap.reason),
     ...withCodes(warnings),
+  };
+}
+
+type TeamStatus = Awaited<ReturnType<Account["status"]>>["teams"][number];
+
+function toTeam({
+  genesisHash,
+  role,
+  isSaved,
+  isRoleUnconfirmed,
+  isPlain,
+  ...team
+}: TeamStatus): daemon.AccountTeam {
+  return {
+    ...team,
+    ...(isRoleUnconfirmed && { roleUnconfirmed: true }),
+    ...(isPlain && { plain: true }),
+    id: storeIdOf(genesisHash),
+    role: roleName(role),
+    saved: isSaved,
+    copies: [...team.copies],
+    memberCopies: [...team.memberCopies],
   };
 }

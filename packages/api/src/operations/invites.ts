@@ -25,7 +25,7 @@ export const invites: Operations<"invites"> = {
       }
       const made = await node.invite(store, { role, expiresInMs: Number(request.expiresInMs), uses });
       return {
-        ...(await deliverInvite(node, { store, made, role: roleName(role) }, caller)),
+        ...(await deliverInvite(node, { store, made }, caller)),
         ...(uses > 1 && { uses }),
       };
     },
@@ -37,12 +37,9 @@ export const invites: Operations<"invites"> = {
       const store = node.rootOf(node.open(request.store));
       // Nobody would honour the invite of a device that is out. One whose log shows that gets the node's own error.
       if (store.roster.can(node.self, "read")) node.departures.assertInside(store);
+      await node.migrate(store);
       if (store.system.hasPeople()) await assertOnline(node, store, caller);
-      return await deliverInvite(
-        node,
-        { store, made: await node.people.addDevice(store), role: "device" },
-        caller,
-      );
+      return await deliverInvite(node, { store, made: await node.people.addDevice(store) }, caller);
     },
   },
   listInvites: {

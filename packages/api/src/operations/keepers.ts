@@ -90,16 +90,17 @@ function findKeeper(node: NodeCore, store: Store, word: string): Member {
 }
 
 function toKeeper(status: KeeperStatus, name: string): daemon.Keeper {
-  const { identity, addresses, isOnline, quota, lackedWriteCount, lackedFileCount, standing } = status;
+  const { identity, addresses, isOnline, isOutdated, quota, lackedWriteCount, lackedFileCount, standing } =
+    status;
   return {
     peer: identity,
     name,
     addresses: [...addresses],
-    live: isOnline,
+    live: isOnline || isOutdated,
     lackedCount: BigInt(lackedWriteCount),
     lackedFileCount,
     verdict: standing.verdict,
-    summary: keeperText(standing),
+    summary: `${isOutdated ? "needs an update, " : ""}${keeperText(standing)}`,
     ...(quota && {
       quota: {
         usedSize: BigInt(quota.usedBytes),

@@ -12,7 +12,8 @@ import {
   namedIn,
   type Named,
 } from "../members/find-member.ts";
-import { toReadiness, toRoleReply, toStoreCut } from "../members/role-reply.ts";
+import { namesOneDevice } from "../members/names-one-device.ts";
+import { toRoleReply, toStoreCut } from "../members/role-reply.ts";
 import { toStore } from "../stores/store-message.ts";
 import type { Operations } from "./operation.ts";
 
@@ -44,9 +45,12 @@ export const members: Operations<"members"> = {
     kind: "changes-members",
     defaults: { ...CUT, member: "", force: false },
     optional: { phrase: "", evictAdmitted: false },
-    async run(node, request, { signal, assertMayRemove }) {
+    async run(node, request, caller) {
+      const { signal, assertMayRemove } = caller;
       const roles = await rolesOf(node, signal);
       const root = rootOf(node, request);
+      if (namesOneDevice(request.member, root))
+        return await members.revokeDevice.run(node, { ...request, device: request.member, keep: [] }, caller);
       const member = findPerson(request.member, root.system, { purpose: "revoke", account: accountOf(node) });
       assertMayRemove?.(member);
       const removal = { ...cutOf(request), member, force: request.force, signal };
@@ -72,7 +76,7 @@ export const members: Operations<"members"> = {
       const removed = await roles.remove(root, removal);
       if (!request.dryRun && cover?.isTakenBy(removed)) await cover.restore();
       const outcome = cover?.withoutWarning(removed) ?? removed;
-      return { ...toRoleReply(root, member, outcome), name: root.system.memberName(member) };
+      return { ...toRoleReply(root, member, outcome), name: root.system.memberName(member), ofDevice: true };
     },
   },
   handOver: {
@@ -113,17 +117,12 @@ export const members: Operations<"members"> = {
         untilMs: Number(untilMs) || undefined,
         isDryRun,
       };
-      const { stores, raisesLevel, outdated } = await roles.keep(root, keeping);
+      const { stores } = await roles.keep(root, keeping);
       return {
         name: found.length > 1 ? found[0].personName : memberLabel(found[0]),
         stores: stores.map((each) =>
           toStoreCut({ ...each, elsewhereCount: 0, onlyMemberCount: 0, finalCount: 0 }),
         ),
-        raisesLevel,
-        outdated: outdated.map((each) => ({
-          ...toReadiness(root.system, each),
-          name: node.labelOf(root, each.peer),
-        })),
         warnings: [],
       };
     },

@@ -27,6 +27,8 @@ export interface Caller {
   readonly signal: AbortSignal;
   /** The name for a device that has none when it gets an account. */
   readonly hostName?: string | undefined;
+  /** Set for an app. Its users choose a team from a list, so two may have the same name. */
+  readonly mayShareNames?: boolean;
   /** Nobody can connect to a page. */
   readonly isPage?: boolean;
   /** Whether there is certainly no network. */

@@ -43,18 +43,28 @@ export async function runOperation<Name extends OperationName>(
 ): Outcome<Name> {
   const { kind, run: runEntry }: Operation<Name> = OPERATIONS[name];
   const run = (): Outcome<Name> =>
-    runEntry(node, request, caller).catch((error: unknown) =>
-      name === "joinAccount" ? Promise.reject(error as Error) : sayWherePhraseIs(node, error),
-    );
+    runEntry(node, request, caller)
+      .catch(async (error: unknown) => {
+        // A refusal has changed nothing, so the change can run again with a phrase that the user has never seen.
+        const mayRepeat = kind === "changes-members" && codeIn(reasonOf(error))?.code === "phrase-needed";
+        const phrase = mayRepeat ? (await node.account()).implicitPhrase : undefined;
+        if (phrase === undefined) throw error;
+        return await runEntry(node, { ...request, phrase }, caller);
+      })
+      .catch((error: unknown) =>
+        name === "joinAccount" ? Promise.reject(error as Error) : sayWherePhraseIs(node, error),
+      );
   await node.noticeClock();
   if (kind === "read") return await betweenSwitches(node, run, () => node.whenAllSwitched());
   await node.whenAllSwitched();
   caller.signal.throwIfAborted();
   const { store, dryRun } = request as { store?: string; dryRun?: boolean };
-  if (dryRun === true) return await run();
-  if (kind === "write") return await withUnlocking(node, request, run);
+  if (kind === "write") return await (dryRun === true ? run() : withUnlocking(node, request, run));
   // A cut can take the name of the store away, so this comes first.
   const roots = store === undefined ? node.people.roots() : [node.rootOf(node.open(store))];
+  // A root that cannot be written must not hold up the others. The operation meets the same error there.
+  await Promise.allSettled(roots.map((root) => node.migrate(root, { isDryRun: dryRun === true })));
+  if (dryRun === true) return await run();
   const lateDevices = roots.map(watchLateDevices);
   const reply = await withUnlocking(node, request, run);
   const unshared = await Promise.all(roots.map((root) => warnOfDueKeys(node, root)));

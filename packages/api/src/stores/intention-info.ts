@@ -18,11 +18,12 @@ import {
   type HistoryRecord,
 } from "@lattice/kernel/internal";
 import { shortForm } from "@lattice/model/internal/short-form";
-import type { Node } from "@lattice/node";
+import { moveNoteIn, type Node } from "@lattice/node";
 import { binaryExcess, type daemon, type weaver } from "@lattice/proto";
-import { describeVoid, isLevel, KeyKind, LEVEL_BASE, roleName, VoidReason } from "@lattice/systemstore";
-import { isCut, writeText } from "../activity/describe-write.ts";
+import { describeVoid, isLevel, KeyKind, roleName, VoidReason } from "@lattice/systemstore";
+import { describeWrite, isCut, writeText } from "../activity/describe-write.ts";
 import { isCircleOp, isKeeperChange, isKeyOp, keeperChangeIn } from "../keepers/keeper-ops.ts";
+import { signerOf } from "../members/enrolment.ts";
 import { inviteesText } from "../members/invitees-text.ts";
 import { isNotice } from "../notices/is-notice.ts";
 
@@ -36,17 +37,23 @@ export function toIntentionInfo(
   witnessed?: HistoryRecord,
 ): daemon.IntentionInfo {
   const ops = decodeOps(intention)?.op;
+  const members = node.membersOf(store);
+  const described = describeWrite(node, store, intention);
+  const actor = described?.actor ?? signerOf(members, intention.author);
   return {
     id: intention.id,
+    storeId: store.id,
     author: intention.author,
-    authorName: node.membersOf(store).memberName(intention.author),
+    authorName: members.memberName(intention.author),
+    person: members.personOf(actor),
+    personName: members.personName(actor),
     seq: BigInt(intention.seq),
     timestamp: intention.timestamp,
     storePrev: intention.storePrev,
     condition: [...intention.condition],
     kind: isMerge(intention, store.history) ? "merge" : (ops?.oneofKind ?? "undecodable"),
     summary: summaryOf(store, intention, ops),
-    text: writeText(node, store, intention),
+    text: writeText(store, described),
     witnessSeq: BigInt(witnessed?.ordinal ?? 0),
     witnessedMs: BigInt(witnessed?.wallMs ?? 0),
     note: noteOf(store, intention.id) || waitOf(store, intention),
@@ -62,7 +69,7 @@ function noteOf(store: Store, id: IntentionId): string {
   if (reason === VoidReason.unknownOp) {
     // The table of members ignores these operations, and other parts of the node act on them.
     const op = store.system.op(id)!.op!;
-    if (checkpointIn(op) !== undefined || isKeyOp(op) || isCircleOp(op)) return "";
+    if (checkpointIn(op) !== undefined || isKeyOp(op) || isCircleOp(op) || moveNoteIn(op)) return "";
     if (keeperChangeIn(op) !== undefined)
       return isKeeperChange(store, id) ? "" : "only an admin of an encrypted root store can change keepers";
   }
@@ -121,7 +128,7 @@ function systemSummary(store: Store, system: weaver.SystemOp): string {
       return `rename ${op.setMemberName.isOfPerson === true ? "its person" : "itself"} to "${openName(op.setMemberName.name)}"`;
     case "setSchema":
       return isLevel(op.setSchema.schema)
-        ? `raise the level to ${op.setSchema.schema - LEVEL_BASE}`
+        ? "set the format of the store"
         : `raise the schema to ${op.setSchema.schema}`;
     case "revoke":
       if (store.system.kindOf(op.revoke.member as PubKey) === KeyKind.INVITE) return "close an invite";
@@ -137,6 +144,7 @@ function systemSummary(store: Store, system: weaver.SystemOp): string {
     case "setStatus":
       return `${STATUS_VERBS[op.setStatus.status] ?? "change"} store ${shortForm(op.setStatus.genesisHash)}`;
     case undefined:
+      if (moveNoteIn(system)) return "note the data that has moved here from the root";
       return checkpointSummary(system) ?? encryptionSummary(system) ?? "unknown system operation";
   }
 }

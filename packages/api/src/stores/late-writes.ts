@@ -14,7 +14,7 @@ export function assertNoLateWrites(node: Node, original: Store, copy: Store): vo
   if (names.length === 0 || copy === original || copy.parent !== undefined) return;
   throw new LatticeError(
     "failed-precondition",
-    reason`writes have reached ${names.join(", ")} after the copy, which lacks them: copy the store again, or repeat them in the copy and ${advice("force", "force it")}`,
+    reason`writes have reached ${[...new Set(names)].join(", ")} after the copy, which lacks them: copy the store again, or repeat them in the copy and ${advice("force", "force it")}`,
   );
 }
 

@@ -3,7 +3,6 @@ import { storeIdOf } from "@lattice/model";
 import type { Entry, LifecycleStatus, Node } from "@lattice/node";
 import type { daemon, StoreServiceClient } from "@lattice/proto";
 import type { Handlers, WithReasons } from "@lattice/rpc";
-import { toReadiness } from "../members/role-reply.ts";
 import { assertNoLateWrites } from "./late-writes.ts";
 import { toStore } from "./store-message.ts";
 
@@ -20,7 +19,15 @@ export function lifecycleHandlers(node: Node): LifecycleHandlers {
     },
     archive: ({ store }) => setStatus(node, store, "archived"),
     unarchive: ({ store }) => setStatus(node, store, "active"),
-    destroy: ({ store }) => setStatus(node, store, "destroyed"),
+    destroy: async ({ store }, { signal }) => {
+      const opened = node.open(store);
+      const entry = node.entryOf(opened);
+      const isTeam = opened.parent === undefined && !node.isOfAccount(entry);
+      // Only an account has a list to take the team off.
+      if (!isTeam || !node.hasAccount) return await setStatus(node, store, "destroyed");
+      const warnings = await (await node.account()).destroyTeam(opened.genesisHash, signal);
+      return { store: { ...toStore(node, entry), warnings } };
+    },
     delete: async ({ store, force }, { signal }) => {
       await node.lifecycle.delete(node.resolve(store), { force, signal });
       return {};
@@ -28,7 +35,9 @@ export function lifecycleHandlers(node: Node): LifecycleHandlers {
     syncChildren: async ({ store, pattern }) => {
       const opened = node.open(store);
       if (pattern !== "") await node.lifecycle.syncChildren(opened, pattern);
-      const children = node.lifecycle.childrenOf(opened);
+      const children = node.lifecycle
+        .childrenOf(opened)
+        .filter(({ genesisHash }) => node.teamOfData(storeIdOf(genesisHash)) === undefined);
       return {
         pattern: node.entryOf(opened).row.children ?? "all",
         children: children.map(({ name, firstName, isWanted, isHere, genesisHash }) => ({
@@ -51,10 +60,5 @@ async function setStatus(
 ): Promise<WithReasons<daemon.ArchiveReply>> {
   const store = node.open(text);
   await node.lifecycle.setStatus(node.entryOf(store), status, successor);
-  const members = node.membersOf(store);
-  const outdated = members.memberKeys().filter((peer) => node.isOutdated(peer));
-  return {
-    store: toStore(node, node.entryOf(store)),
-    outdated: outdated.map((peer) => toReadiness(members, { peer, readiness: "waiting" })),
-  };
+  return { store: toStore(node, node.entryOf(store)) };
 }

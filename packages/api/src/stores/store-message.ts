@@ -1,3 +1,4 @@
+import type { Store } from "@lattice/kernel";
 import { blockReason } from "@lattice/kernel/internal";
 import { storeIdOf } from "@lattice/model";
 import type { Entry, NodeCore } from "@lattice/node";
@@ -26,6 +27,13 @@ export function toStore(node: NodeCore, entry: Entry): StoreSummary {
     warnings: [],
     ...(row.isEncrypted === true && { encrypted: true }),
     ...(data && { dataId: data.row.id }),
+    ...(departure && { outside: true }),
     ...(node.isOfAccount(entry) && { ofAccount: true }),
+    ...(entry.store && isLocked(node.rootOf(entry.store)) && { locked: true }),
   };
+}
+
+/** The block names the authors whose writes this node cannot read. It names none if the node has no key at all. */
+export function isLocked(root: Store): boolean {
+  return root.gate.find("locked")?.authors.length === 0;
 }

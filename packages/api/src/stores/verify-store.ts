@@ -41,12 +41,15 @@ async function verifyOpen(
   node: Node,
   { top, family, signal }: { top: Store; family: ReturnType<Node["familyOf"]>; signal: AbortSignal },
 ): Promise<Reply> {
-  const reply = await verifyOne(node, top, signal);
+  // The digests and the peers in the reply of a team are those of its data.
+  const main = node.dataChildOf(node.entryOf(top))?.store ?? top;
+  const reply = await verifyOne(node, main, signal);
   const { open, closed, absent } = family;
   for (const part of open) {
     const { store, path } = part;
-    if (store !== top) {
+    if (store !== main) {
       const child = await verifyOne(node, store, signal);
+      if (store === top) reply.intentionCount += child.intentionCount;
       reply.problems.push(...problemsOf(child, path));
       reply.warnings.push(...child.warnings.map((text) => reason`"${path}": ${text}`));
     }
@@ -55,7 +58,7 @@ async function verifyOpen(
     reply.problems.push(...problems);
     reply.warnings.push(...warnings);
   }
-  reply.childCount = open.length - 1;
+  reply.childCount = open.length - (main === top ? 1 : 2);
   reply.problems.push(...closed.map(({ path, problem }) => reason`"${path}" is not open: ${problem}`));
   reply.warnings.push(...absent.map(({ path }) => `the store "${path}": not on this node`));
   return reply;

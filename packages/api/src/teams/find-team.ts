@@ -16,13 +16,14 @@ import type { daemon } from "@lattice/proto";
 import { findDevice } from "../members/find-member.ts";
 
 /**
- * Returns the genesis hash of a team of the account, by its name or the start of its id. It need not be on this node. Without a
- * word, it is the only one. A whole id also finds a team that is not in the account.
+ * Returns the genesis hash of a team, by its name or the start of its id. It is in the account, on this node, or both. Without a
+ * word, it is the only one. A whole id also finds an unlisted team that has ended.
  */
 export async function findTeam(node: NodeCore, word: string): Promise<Hash> {
   const entry = node.entries().find((each) => idText(each.row.id) === word && !node.isOfAccount(each));
   if (entry !== undefined && entry.row.parentHash === undefined) return entry.row.genesisHash;
-  const { teams } = await (await node.account()).status();
+  const status = await (await node.account()).status();
+  const teams = [...status.teams, ...status.unlistedTeams];
   const digits = word.toLowerCase().replaceAll("-", "");
   const byName = teams.filter(({ name }) => word === "" || name === word);
   const byId = teams.filter(

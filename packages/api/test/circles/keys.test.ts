@@ -282,7 +282,12 @@ it.each(["removeFromAccount", "recoverAccount", "confirmPhrase"] as const)(
   async (call) => {
     const { club, ben, phone, hello, phrase } = await phoneWithoutKey();
     await ben.stop();
-    await phone.client.node[call]({ phrase, device: "ben", keeper: club.keeper.address() });
+    const fields = {
+      removeFromAccount: { device: "ben" },
+      recoverAccount: { keeper: club.keeper.address() },
+      confirmPhrase: {},
+    };
+    await phone.client.node[call]({ phrase, ...fields[call] });
     expect(await opensAfterRestart(phone, hello)).toBe(true);
   },
 );

@@ -52,8 +52,10 @@ function lendTeam(team: Team | undefined): object | undefined {
   const { id, name, isEncrypted, store, tablesStore } = team;
   const children: { close(): Promise<void> }[] = [];
   const more = {
-    upload: (bytes: Uint8Array<ArrayBuffer>, options: SignalOptions & Pick<StoredFile, "name" | "type">) =>
-      team.upload(blobOf(bytes, options.type), options),
+    upload: (
+      bytes: Uint8Array<ArrayBuffer>,
+      { type, ...options }: SignalOptions & Pick<StoredFile, "name" | "type">,
+    ) => team.upload(blobOf(bytes, type), options),
     download: ({ size, hash }: StoredFile, options: SignalOptions) =>
       tablesStore.downloadFile({ size: BigInt(size), hash: fromHex(hash)! }, options),
     copy: (...given: Parameters<Team["copy"]>) => team.copy(...given).then(lendTeam),

@@ -2,8 +2,6 @@ export { KeySpace, type WriteOptions, type WritePause } from "./key-space.ts";
 export type { KeySpaceWriter } from "./write/writer.ts";
 export { isInRange, keyRange, type KeyRange } from "./key-range.ts";
 export { KeyEvent } from "./format/key-event.ts";
-export type { RevisionEvents } from "./read/events.ts";
-export type { KeySpaceHash } from "./hash.ts";
 export type { LeaseRow } from "./write/leases.ts";
 export { LongRange } from "./read/long-range.ts";
 export { isLongResponse, type MaybeLong } from "./read/long-response.ts";

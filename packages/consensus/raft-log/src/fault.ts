@@ -18,6 +18,14 @@ export function toWriteError(error: unknown, path: string): LatticeError {
   return new LatticeError("disk-full", `the disk has failed to write ${path} (${system})`, options);
 }
 
+export function wasReplaced(path: string): LatticeError {
+  return new LatticeError(
+    "failed-precondition",
+    `${path} was deleted, moved or replaced while in use, so nothing more is saved: restart the program that has it open`,
+    { details: { file: path } },
+  );
+}
+
 export function toLatticeError(error: unknown, path: string): LatticeError {
   if (error instanceof LatticeError) return error;
   const code = isOutOfRoom(error) ? "disk-full" : CODES[systemErrorName(error) ?? ""];

@@ -5,27 +5,34 @@
  *     no metadata of the file system, so a sync takes half as long as for a growing file.
  *  2. The next segment is created in the background when the current one is half full.
  *  3. Nothing is overwritten and no file is reused, so old content can never be mistaken for the log.
- *  4. Once the log is open, only the thread pool touches the files. Any write or sync can stall for minutes, however fast
- *     the last one was, and the member must go on answering.
+ *  4. Once the log is open, only the thread pool waits for the disk. Any write or sync can stall for minutes, however
+ *     fast the last one was, and the member must go on answering.
+ *  5. A write succeeds only if the segment is still at its path, and has the previous frame. An older copy of it lacks that.
  */
 import {
   close,
   constants,
   fdatasync,
   fdatasyncSync,
+  fstat,
+  fstatSync,
   open,
   openSync,
+  read,
   readdirSync,
   readFileSync,
   readSync,
+  stat,
   unlink,
   write,
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { system } from "@lattice/system";
-import { toWriteError } from "./fault.ts";
+import { systemErrorName } from "@lattice/model";
+import { DirectoryWatch, system } from "@lattice/system";
+import { toWriteError, wasReplaced } from "./fault.ts";
+import { SECTOR_BYTES } from "./limits.ts";
 import type { LogEnd, SegmentWrite } from "./log-writer.ts";
 import type { LogDisk } from "./raft-log.ts";
 import type { SegmentBytes } from "./recover-log.ts";
@@ -36,8 +43,15 @@ const FILL_BYTES = 1 << 20;
 /** Linux caches a file in pieces as large as its writes, and each later write and sync looks at a whole piece. */
 const ZEROS = new Uint8Array(64 << 10);
 
+/** A read that notes the time of access may wait for the disk. Only Linux has the flag that prevents it. */
+const SEGMENT_FLAGS = constants.O_RDWR | (constants.O_NOATIME ?? 0);
+const SECTOR = Buffer.alloc(SECTOR_BYTES);
+
 const openFile = promisify(open);
 const closeFile = promisify(close);
+const statPath = promisify(stat);
+const statFile = promisify(fstat);
+const readFile = promisify(read);
 const writeFile = promisify(write);
 const syncFile = promisify(fdatasync);
 const unlinkFile = promisify(unlink);
@@ -45,7 +59,14 @@ const unlinkFile = promisify(unlink);
 interface Segment {
   readonly number: number;
   readonly fd: number;
+  readonly inode: bigint;
   readonly bytes: number;
+}
+
+/** The first sector of a frame, which has its checksum. */
+interface FrameStart {
+  readonly offset: number;
+  readonly bytes: Uint8Array;
 }
 
 export interface SegmentFilesOptions {
@@ -80,7 +101,10 @@ export function listSegments(directory: string): SegmentBytes[] {
 
 export class SegmentFiles implements LogDisk {
   readonly #options: SegmentFilesOptions;
+  readonly #watch: DirectoryWatch;
   #current: Segment | undefined;
+  /** The last frame of the current segment. */
+  #last: FrameStart | undefined;
   /**
    * Resolves with undefined if the next segment could not be created. `#begin` then tries again and reports
    * the error.
@@ -89,24 +113,59 @@ export class SegmentFiles implements LogDisk {
 
   constructor(options: SegmentFilesOptions) {
     this.#options = options;
+    this.#watch = new DirectoryWatch(options.directory);
     const { segment, segmentBytes } = options.current;
     if (segment === 0) return;
-    const fd = openSync(segmentPath(options.directory, segment), constants.O_RDWR);
-    this.#current = { number: segment, fd, bytes: segmentBytes };
+    const fd = openSegment(segmentPath(options.directory, segment));
+    this.#current = { number: segment, fd, inode: fstatSync(fd, { bigint: true }).ino, bytes: segmentBytes };
   }
 
   async write(to: SegmentWrite): Promise<void> {
     const { bytes, offset } = to;
     try {
       const { fd } = to.offset === 0 ? await this.#begin(to) : this.#current!;
-      await writeAll(fd, bytes, offset);
-      const sinceMs = performance.now();
-      await syncFile(fd);
-      this.#options.onSync?.(performance.now() - sinceMs);
+      // The full check runs beside the write, because each request to the thread pool would delay it.
+      const [isInPlace] = await Promise.all([
+        this.#isStillInPlace(fd) || this.#isInPlace(),
+        this.#writeDurably(fd, to),
+      ]);
+      if (!isInPlace) {
+        // A frame after a gap would count as damage in a copy that has overwritten the segment.
+        await this.#fill(fd, offset, offset + bytes.length);
+        throw wasReplaced(this.#path(to.segment));
+      }
+      this.#last = frameStart(bytes, offset);
     } catch (error) {
       throw toWriteError(error, this.#path(to.segment));
     }
     if (offset + bytes.length > to.segmentBytes / 2) this.#next ??= this.#prepare(to.segment + 1);
+  }
+
+  async #writeDurably(fd: number, { bytes, offset }: SegmentWrite): Promise<void> {
+    await writeAll(fd, bytes, offset);
+    const sinceMs = performance.now();
+    await syncFile(fd);
+    this.#options.onSync?.(performance.now() - sinceMs);
+  }
+
+  /** A cheaper `#isInPlace` for writes in quick succession. It reads only what the system has in memory. False if in doubt. */
+  #isStillInPlace(fd: number): boolean {
+    if (this.#last === undefined || !this.#watch.isUnchanged()) return false;
+    const readBytes = readSync(fd, SECTOR, 0, SECTOR_BYTES, this.#last.offset);
+    return readBytes === SECTOR_BYTES && SECTOR.equals(this.#last.bytes);
+  }
+
+  async #isInPlace(): Promise<boolean> {
+    if (this.#current === undefined) return true;
+    const { number, fd, inode } = this.#current;
+    const [directory, hasLast] = await Promise.all([
+      unlessGone(statPath(this.#options.directory)),
+      hasFrame(fd, this.#last),
+    ]);
+    const found = await unlessGone(statPath(this.#path(number), { bigint: true }));
+    if (!hasLast || found?.ino !== inode) return false;
+    this.#watch.noteChecked(directory);
+    return true;
   }
 
   /**
@@ -119,9 +178,10 @@ export class SegmentFiles implements LogDisk {
     const { fd } = this.#current;
     try {
       const bytes = new Uint8Array(offset - lastOffset);
-      const read = readSync(fd, bytes, 0, bytes.length, lastOffset);
-      writeAllSync(fd, bytes.subarray(0, read), lastOffset);
+      const readBytes = readSync(fd, bytes, 0, bytes.length, lastOffset);
+      writeAllSync(fd, bytes.subarray(0, readBytes), lastOffset);
       fdatasyncSync(fd);
+      this.#last = frameStart(bytes.subarray(0, readBytes), lastOffset);
     } catch (error) {
       throw toWriteError(error, this.#path(segment));
     }
@@ -151,12 +211,14 @@ export class SegmentFiles implements LogDisk {
   }
 
   async #begin({ segment, segmentBytes }: SegmentWrite): Promise<Segment> {
+    if (!(await this.#isInPlace())) throw wasReplaced(this.#path(segment - 1));
     let next = await this.#next;
     this.#next = undefined;
     next ??= await this.#make(segment, segmentBytes);
     if (next.bytes < segmentBytes) await this.#fill(next.fd, next.bytes, segmentBytes);
     const before = this.#current;
-    this.#current = { number: segment, fd: next.fd, bytes: segmentBytes };
+    this.#current = { ...next, bytes: segmentBytes };
+    this.#last = undefined;
     if (before) await closeFile(before.fd);
     return this.#current;
   }
@@ -172,11 +234,11 @@ export class SegmentFiles implements LogDisk {
 
   async #make(number: number, bytes: number): Promise<Segment> {
     const path = this.#path(number);
-    const fd = await openFile(path, constants.O_RDWR | constants.O_CREAT | constants.O_EXCL, 0o600);
+    const fd = await openFile(path, SEGMENT_FLAGS | constants.O_CREAT | constants.O_EXCL, 0o600);
     try {
       await this.#fill(fd, 0, bytes);
       await system.syncInBackground(this.#options.directory);
-      return { number, fd, bytes };
+      return { number, fd, inode: (await statFile(fd, { bigint: true })).ino, bytes };
     } catch (error) {
       // Free the space. The first error matters more than a failure to do so.
       await Promise.allSettled([closeFile(fd), unlinkFile(path)]);
@@ -195,6 +257,36 @@ export class SegmentFiles implements LogDisk {
 
   #path(number: number): string {
     return segmentPath(this.#options.directory, number);
+  }
+}
+
+function openSegment(path: string): number {
+  try {
+    return openSync(path, SEGMENT_FLAGS);
+  } catch (error) {
+    // Only the owner of a file may leave its time of access alone.
+    if (systemErrorName(error) !== "EPERM") throw error;
+    return openSync(path, constants.O_RDWR);
+  }
+}
+
+function frameStart(frame: Uint8Array, offset: number): FrameStart {
+  return { offset, bytes: Buffer.copyBytesFrom(frame, 0, SECTOR_BYTES) };
+}
+
+async function hasFrame(fd: number, start: FrameStart | undefined): Promise<boolean> {
+  if (start === undefined) return true;
+  const { length } = start.bytes;
+  const { buffer, bytesRead } = await readFile(fd, Buffer.allocUnsafe(length), 0, length, start.offset);
+  return bytesRead === length && buffer.equals(start.bytes);
+}
+
+async function unlessGone<T>(reading: Promise<T>): Promise<T | undefined> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (systemErrorName(error) === "ENOENT") return undefined;
+    throw error;
   }
 }
 

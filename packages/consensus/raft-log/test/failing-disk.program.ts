@@ -4,7 +4,8 @@
  */
 import { ok, strictEqual } from "node:assert";
 import { LatticeError } from "@lattice/model";
-import { openRaftLog, type RaftLog } from "../src/index.ts";
+import { openRaftLog } from "../src/index.ts";
+import { type RaftLog } from "../src/raft-log.ts";
 import { entry } from "./sample-log.ts";
 
 const directory = process.argv[2]!;

@@ -1,7 +1,8 @@
 /** Runs the contract suite of `RaftStorage` on a simulated disk that loses power during writes. */
 import { describeRaftStorage, fuzzRuns, seededRandom, type RaftStorageUnderTest } from "@lattice/testkit";
 import type { RaftStorage } from "@lattice/raft";
-import { RaftLog, recoverLog } from "../src/index.ts";
+import { RaftLog } from "../src/raft-log.ts";
+import { recoverLog } from "../src/index.ts";
 import { segmentsOf, type Files } from "./sample-log.ts";
 import { SimulatedDisk } from "./simulated-disk.ts";
 

@@ -3,15 +3,9 @@ import { openSync, closeSync, readdirSync, readFileSync, statSync, writeSync, wr
 import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
 import { describe, expect, it } from "vitest";
-import {
-  openRaftLog,
-  RaftLog,
-  recoverLog,
-  SEGMENT_BYTES_DEFAULT,
-  WRITE_BYTES_MAX,
-  type LogDisk,
-  type SegmentWrite,
-} from "../src/index.ts";
+import { openRaftLog, recoverLog, type SegmentWrite } from "../src/index.ts";
+import { RaftLog, type LogDisk } from "../src/raft-log.ts";
+import { SEGMENT_BYTES_DEFAULT, WRITE_BYTES_MAX } from "../src/limits.ts";
 import { entries, entry, hardState, id, picture, recovered, SEGMENT_BYTES, snapshot } from "./sample-log.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 

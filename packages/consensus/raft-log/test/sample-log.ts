@@ -15,7 +15,8 @@ import {
   type SnapshotMeta,
 } from "@lattice/raft";
 import { afterWrite } from "@lattice/raft/testing";
-import { LogWriter, recoverLog, type SegmentBytes, type SegmentWrite } from "../src/index.ts";
+import { LogWriter, recoverLog, type SegmentWrite } from "../src/index.ts";
+import { type SegmentBytes } from "../src/recover-log.ts";
 
 export const SEGMENT_BYTES = 3072;
 

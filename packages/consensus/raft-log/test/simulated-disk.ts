@@ -3,7 +3,8 @@
  * point. Removed segments may reappear, and the next segment may already exist.
  */
 import type { RandomNumber } from "@lattice/testkit";
-import { SECTOR_BYTES, type LogDisk, type SegmentWrite } from "../src/index.ts";
+import { SECTOR_BYTES, type SegmentWrite } from "../src/index.ts";
+import { type LogDisk } from "../src/raft-log.ts";
 import type { Files } from "./sample-log.ts";
 
 export class SimulatedDisk implements LogDisk {

@@ -43,7 +43,7 @@ export interface TcpPeersOptions {
 
 /** Newer than any log entry, so the refusal is final. */
 const LAST_INDEX = logIndex(Number.MAX_SAFE_INTEGER);
-/** As final, and marks a ban. A new `Why` could not, because releases 0.1 and 0.2 reject those that they do not know. */
+/** As final, and marks a ban. A new `Why` could not, because members reject those that they do not know. */
 const BAN_INDEX = logIndex(LAST_INDEX - 1);
 
 interface Outbound {
@@ -116,7 +116,7 @@ export class TcpPeers implements PeerNetwork {
     this.#servers.push(server);
     await new Promise<void>((resolve, reject) => {
       server.once("error", (error) => reject(cannotListen(address, error)));
-      server.listen({ host: address.host, port: address.port }, resolve);
+      server.listen({ host: address.host, port: address.port, exclusive: true }, resolve);
     });
     // Errors of single clients must not crash the process.
     server.on("error", () => {});

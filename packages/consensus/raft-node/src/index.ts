@@ -10,7 +10,7 @@ export { RaftNode, type RaftNodeStatus } from "./raft-node.ts";
 export type { DiskChange, RaftNodeEvents, RaftNodeOptions } from "./raft-node-options.ts";
 export { fetchState, type FetchStateOptions } from "./repair/fetch-state.ts";
 export type { Comparison } from "./repair/judge-hashes.ts";
-export { askToReplace, type AskToReplaceOptions, type Replacement } from "./members/replacement.ts";
+export { askToReplace } from "./members/replacement.ts";
 export { snapshotDirectory } from "./snapshots/snapshot-directory.ts";
 export type * from "./snapshots/snapshot-files.ts";
 export type { SnapshotTransfer } from "./snapshots/transfer-reporter.ts";

@@ -35,6 +35,8 @@ export interface RaftNodeEvents {
   readonly relieved: (by: MemberId) => void;
   /** This leader uses no lease, because that member has no leases or a shorter election timeout. */
   readonly leaseRefused: (member: MemberId) => void;
+  /** Another member has connected whose release is too old. The text names it, and says what to do. */
+  readonly memberRefused: (why: string) => void;
   /** The transfer of a snapshot, to a follower or from the leader, has begun or ended. */
   readonly snapshotTransfer: (transfer: SnapshotTransfer) => void;
   /** A snapshot was damaged on a disk or on its way. It is sent again. */
@@ -75,6 +77,10 @@ export interface RaftNodeOptions<Result> {
   readonly isReplacement?: boolean | undefined;
   /** Data that this member sends to the others along with its version. */
   readonly about?: Uint8Array | undefined;
+  /** Names another member in messages. Default: its id. */
+  readonly nameOf?: ((member: MemberId) => string) | undefined;
+  /** Finds the release of a member that names none. Without it, or if it rejects with `unimplemented`, that one is too old. */
+  readonly findRelease?: ((member: MemberId, signal: AbortSignal) => Promise<string>) | undefined;
   /** Entries applied before the state is checkpointed and the log compacted. Default: 10,000. */
   readonly snapshotCount?: number | undefined;
   /** Entries kept before a checkpoint, up to 8 MiB. Default: 5,000. */

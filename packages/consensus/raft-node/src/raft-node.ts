@@ -100,7 +100,7 @@ export class RaftNode<Result> implements AsyncDisposable {
   readonly #leaseGuard: LeaseGuard;
   readonly #logWatch: DiskWatch;
   readonly #stateWatch: DiskWatch;
-  /** Delays the first votes, and drops messages to members that are too old for the cluster version. */
+  /** Delays the first votes, and drops messages to members that are too old. */
   readonly #messages: Pick<PeerNetwork, "send" | "flush">;
   readonly #calls = new AbortController();
   /** Set until this member is a voter. */
@@ -209,6 +209,9 @@ export class RaftNode<Result> implements AsyncDisposable {
       promiseMs: this.#leaseGuard.promiseMs,
       ...{ id, machine, network, clock, signal },
       about: options.about ?? NOTHING,
+      nameOf: options.nameOf,
+      findRelease: options.findRelease,
+      refused: (why) => options.events?.memberRefused?.(why),
       failed: (error) => this.#supervisor.fail(error),
     });
     const send = (message: Message): void => {
@@ -354,7 +357,7 @@ export class RaftNode<Result> implements AsyncDisposable {
 
   /**
    * Makes all members compare their states; each reports the event `compared`. Resolves when this member is done.
-   * Rejects like `propose`, and with `unimplemented` if the leader runs an older release.
+   * Rejects like `propose`.
    */
   compareStates(): Promise<void> {
     return this.#comparison.compare();

@@ -30,6 +30,8 @@ export interface MachineVersions {
   readonly inForce: number;
   /** `apply` throws if a request puts a higher version in force. */
   readonly supported: number;
+  /** The version that the previous release supports. A leader puts it in force without waiting for any member. */
+  readonly base: number;
   /**
    * Returns the requests that put a version in force, for an entry of their own, or none if that has to wait.
    */

@@ -3,6 +3,7 @@ import {
   logIndex,
   memberId,
   membershipOf,
+  PackWriter,
   RaftLog,
   term,
   type Entry,
@@ -10,11 +11,12 @@ import {
   type Membership,
 } from "@lattice/raft";
 import { LatticeError } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
 import { describe, expect, it } from "vitest";
 import { RaftCluster, type RaftMember } from "../../../../test/harness/clusters/raft-cluster.ts";
 import { TextDisk, TextMachine } from "../../../../test/harness/clusters/text-machine.ts";
 import { until } from "../../../../test/harness/until.ts";
-import { ClusterVersion, type MemberVersion } from "../src/members/cluster-version.ts";
+import { ClusterVersion } from "../src/members/cluster-version.ts";
 import { systemMonotonicClock } from "../src/index.ts";
 import { encodeRequests, requestsIn } from "../src/request-group.ts";
 
@@ -24,12 +26,19 @@ const THREE = memberId(3);
 const FOUR = memberId(4);
 
 describe("a leader", () => {
+  it("activates the base version before any request, without waiting for members or a membership change", () => {
+    const leader = new LoneLeader(membershipOf([ONE, TWO, THREE]), { supported: 5, base: 4, commit: 0 });
+    expect(leader.raised).toEqual(["version!=4"]);
+    leader.tick();
+    expect(leader.raised).toEqual(["version!=4"]);
+  });
+
   it("activates a version once all members support it, including learners", async () => {
     const leader = new LoneLeader(membershipOf([ONE, TWO], [THREE]));
     await leader.hears(TWO, 2);
     leader.tick();
     expect(leader.raised).toEqual([]);
-    await leader.hears(THREE, 0);
+    await leader.hears(THREE, 1);
     leader.tick();
     expect(leader.raised).toEqual([]);
     await leader.hears(THREE, 2);
@@ -61,8 +70,7 @@ describe("a leader", () => {
   });
 
   it("tries again if its proposal is refused", async () => {
-    const leader = new LoneLeader(membershipOf([ONE]));
-    leader.refuses = true;
+    const leader = new LoneLeader(membershipOf([ONE]), { refuses: true });
     leader.tick();
     expect(leader.raised).toEqual([]);
     leader.refuses = false;
@@ -80,16 +88,13 @@ describe("a leader", () => {
     expect(leader.raised).toEqual(["version!=2", "version!=2"]);
   });
 
-  it("disconnects members that are too old for its log, including entries not yet applied", async () => {
+  it("ignores members that lack a version in its log, including entries not yet applied", async () => {
     const leader = new LoneLeader(membershipOf([ONE, TWO, THREE]), { entries: ["a=1", "version!=2", "a=2"] });
     await leader.hears(TWO, 2);
-    await leader.hears(THREE, 0);
+    await leader.hears(THREE, 1);
     expect([TWO, THREE, FOUR].map((id) => leader.version.admits(id))).toEqual([true, false, false]);
     leader.tick();
-    leader.version.connected(THREE);
-    leader.tick();
     expect(leader.raised).toEqual([]);
-    expect(leader.dismissed).toEqual([THREE]);
     // A follower goes by the version that it has applied.
     leader.role = "follower";
     leader.enter();
@@ -97,37 +102,48 @@ describe("a leader", () => {
   });
 });
 
-describe("members of different releases", () => {
-  it("work together during upgrades and downgrades, until all are new", async () => {
-    await using cluster = new RaftCluster(3);
-    for (const id of [ONE, TWO, THREE]) await cluster.start(id, {}, { supported: 0 });
+describe("a member whose release is too old", () => {
+  const refusalOf = (names: string): string =>
+    `Lattice ${VERSION} refuses members older than 0.6 (${names}): stop all members, update them, then start them again`;
+
+  it.each(["0.5.0", "unnamed", "silent"])("is refused once, until it is updated (%s)", async (release) => {
+    const member = new LoneLeader(membershipOf([ONE, TWO, THREE]));
+    await member.hears(TWO, 2, "0.6.0");
+    await member.hears(THREE, 2, release);
+    await member.hears(THREE, 2, release);
+    expect([TWO, THREE].map((id) => member.version.admits(id))).toEqual([true, false]);
+    expect(member.refusals).toEqual([refusalOf("n3")]);
+    member.role = "follower";
+    member.tick();
+    expect(member.dismissed).toEqual([]);
+    member.role = "leader";
+    member.tick();
+    member.tick();
+    expect(member.dismissed).toEqual([THREE]);
+    expect(member.raised).toEqual([]);
+    await member.hears(THREE, 2);
+    expect(member.version.admits(THREE)).toBe(true);
+  });
+
+  it("stops a newer one if that is left without a majority", async () => {
+    const member = new LoneLeader(membershipOf([ONE, TWO, THREE]));
+    for (const id of [THREE, TWO]) await member.hears(id, 2, "0.5.0");
+    expect(() => member.tick()).toThrow(refusalOf("n2, n3"));
+    expect(member.dismissed).toEqual([]);
+  });
+});
+
+describe("members with different versions", () => {
+  it("work together while they are updated or go back, until all are new", async () => {
+    await using cluster = await RaftCluster.start(3);
     for (const id of [ONE, TWO, ONE, TWO]) {
       const isNew = cluster.member(id).machine.versions.supported === 2;
-      await restart(cluster, id, isNew ? 0 : 2);
+      await restart(cluster, id, isNew ? 1 : 2);
       expect(await (await cluster.leader()).node.propose(Buffer.from("a=1"))).not.toContain("!");
     }
     for (const id of [ONE, TWO, THREE]) await restart(cluster, id, 2);
     await until(() => versionsOf(cluster).every((version) => version === 2));
     expect(await (await cluster.follower()).node.propose(Buffer.from("a=2"))).toMatch(/a is 2!$/);
-  });
-
-  it("tell a joining member that it is too old and send it nothing; it joins after an update", async () => {
-    await using cluster = new RaftCluster(1, { snapshotCount: 5, tailCount: 0 });
-    const { node } = await cluster.start(ONE, {}, { supported: 2 });
-    await until(() => versionsOf(cluster)[0] === 2);
-    for (let count = 0; count < 20; count++) await node.propose(Buffer.from(`a=${count}`));
-    await node.changeMembership([{ kind: "add-learner", member: TWO }]);
-    const removed: string[] = [];
-    const { machine } = await cluster.start(TWO, { removed: (why) => removed.push(why) }, { supported: 0 });
-    await until(() => removed.length > 0);
-    expect(removed[0]).toBe(
-      "its Lattice is too old for cluster version 2. It is still a member: update Lattice, then restart it with the same data",
-    );
-    expect(machine.applied.index).toBe(0);
-    await restart(cluster, TWO, 2);
-    await until(() => cluster.member(TWO).machine.get("a") === "19");
-    // The follower got the version with a snapshot.
-    expect(versionsOf(cluster)).toEqual([2, 2]);
   });
 
   it("include one that is too old: it stops and says what to do", async () => {
@@ -155,7 +171,7 @@ describe("members of different releases", () => {
   it("switch to a new version once the old member is removed, and keep it when the leader changes", async () => {
     await using cluster = new RaftCluster(3);
     for (const id of [ONE, TWO]) await cluster.start(id, {}, { supported: 2 });
-    await cluster.start(THREE, {}, { supported: 0 });
+    await cluster.start(THREE);
     const leader = await cluster.leader();
     await leader.node.propose(Buffer.from("a=1"));
     if (leader.node.id === THREE) await leader.node.transfer(ONE);
@@ -179,22 +195,33 @@ async function restart(cluster: RaftCluster, id: MemberId, supported: number): P
   return await cluster.start(id, {}, { supported });
 }
 
+interface LoneLeaderOptions {
+  readonly supported?: number;
+  readonly base?: number;
+  readonly commit?: number;
+  readonly refuses?: boolean;
+  readonly entries?: readonly string[];
+}
+
 /** Member 1 as the leader of term 1, with a fake network and Raft core. */
 class LoneLeader {
   readonly version: ClusterVersion;
   readonly machine: TextMachine;
   readonly raised: string[] = [];
   readonly dismissed: MemberId[] = [];
+  readonly refusals: string[] = [];
   readonly #log: RaftLog;
-  readonly #answers = new Map<MemberId, MemberVersion | undefined>();
+  readonly #answers = new Map<MemberId, Uint8Array | undefined>();
   role: "leader" | "follower" = "leader";
-  commit = 1;
-  refuses = false;
+  commit: number;
+  refuses: boolean;
 
   constructor(
     membership: Membership,
-    { supported = 2, entries = [] }: { readonly supported?: number; readonly entries?: string[] } = {},
+    { supported = 2, base = 1, commit = 1, refuses = false, entries = [] }: LoneLeaderOptions = {},
   ) {
+    this.commit = commit;
+    this.refuses = refuses;
     const first = {
       index: logIndex(1),
       term: term(1),
@@ -212,6 +239,7 @@ class LoneLeader {
       snapshot: undefined,
     });
     this.machine = new TextMachine(new TextDisk(), supported);
+    this.machine.base = base;
     this.version = new ClusterVersion({
       id: ONE,
       machine: this.machine,
@@ -221,12 +249,14 @@ class LoneLeader {
         call: async (to) => {
           const answer = this.#answers.get(to);
           if (answer === undefined) throw new LatticeError("unimplemented", "no such method");
-          return Uint8Array.of(0x93, answer.supported, answer.inForce, 0xc4, 0);
+          return answer;
         },
         dismiss: (member) => this.dismissed.push(member) > 0,
       },
       clock: systemMonotonicClock,
       signal: new AbortController().signal,
+      nameOf: (member) => `n${member}`,
+      refused: (why) => this.refusals.push(why),
       failed: (error) => {
         throw error;
       },
@@ -234,10 +264,16 @@ class LoneLeader {
     this.enter();
   }
 
-  /** With `supported` 0, the member does not know the call. */
-  async hears(member: MemberId, supported: number): Promise<void> {
-    const answer = { supported, inForce: 1, about: Buffer.from("") };
-    this.#answers.set(member, supported === 0 ? undefined : answer);
+  /** A "silent" member does not know the call, and an "unnamed" one answers without its release. */
+  async hears(member: MemberId, supported: number, release: string = VERSION): Promise<void> {
+    const answer = new PackWriter();
+    answer.array(release === "unnamed" ? 4 : 5);
+    answer.uint(supported);
+    answer.uint(1);
+    answer.bin(new Uint8Array());
+    answer.uint(0);
+    if (release !== "unnamed") answer.bin(Buffer.from(release));
+    this.#answers.set(member, release === "silent" ? undefined : answer.written);
     this.version.connected(member);
     await new Promise(setImmediate);
   }
@@ -253,7 +289,6 @@ class LoneLeader {
   get #core(): Parameters<ClusterVersion["tick"]>[0] {
     return {
       role: this.role,
-      leader: ONE,
       term: term(1),
       log: this.#log,
       commit: logIndex(this.commit),

@@ -2,7 +2,8 @@ import { isJoint, memberId } from "@lattice/raft";
 import { describe, expect, it } from "vitest";
 import { CLUSTER, RaftCluster } from "../../../../test/harness/clusters/raft-cluster.ts";
 import { until } from "../../../../test/harness/until.ts";
-import { askToReplace, reasonOf, type Replacement } from "../src/index.ts";
+import { askToReplace, reasonOf } from "../src/index.ts";
+import { type Replacement } from "../src/members/replacement.ts";
 import { rejection } from "./rejection.ts";
 
 const FOUR = memberId(4);

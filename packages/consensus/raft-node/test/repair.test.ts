@@ -172,9 +172,6 @@ it("a member that gets no state learns why", async () => {
   await cluster.kill(id);
   const refused = await rejection(fetchFor(cluster, id, { cluster: CLUSTER + 1, graceMs: 0 }));
   expect(refused).toMatchObject({ code: "unavailable", message: expect.stringContaining("not a member") });
-  const older = (_method: string, request: Uint8Array, signal: AbortSignal) =>
-    cluster.peers.introduce({ from: id, to: memberId(2) }, { method: "raft.unknown", request, signal });
-  expect((await rejection(fetchFor(cluster, id, { members: [older, older] }))).code).toBe("unimplemented");
 });
 
 it("members that began again with empty disks give no state to a survivor, and learn of its history", async () => {

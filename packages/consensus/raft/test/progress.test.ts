@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { logIndex, Progress } from "@lattice/raft";
+import { logIndex } from "@lattice/raft";
+import { Progress } from "../src/leader/progress.ts";
 import { Inflights } from "../src/leader/inflights.ts";
 import { snapshotOf } from "./harness/alone.ts";
 

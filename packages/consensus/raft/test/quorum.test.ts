@@ -2,14 +2,13 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   leaveJoint,
-  majorityReached,
   memberId,
   membershipOf,
   quorumReached,
-  voteVerdict,
   type MemberId,
   type Membership,
 } from "@lattice/raft";
+import { majorityReached, voteVerdict } from "../src/quorum.ts";
 
 const ids = (numbers: readonly number[]): MemberId[] => numbers.map(memberId);
 const someIds = fc.uniqueArray(fc.integer({ min: 1, max: 7 }), { maxLength: 7 }).map(ids);

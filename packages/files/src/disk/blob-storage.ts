@@ -5,8 +5,11 @@
 
 /** The port to the place where one store keeps the content of its files. It need not verify anything. */
 export interface BlobStorage {
-  /** Returns the size of each blob by its name, and removes what a crash left. Must be called first, and only once. */
-  open(): Promise<Map<string, number>>;
+  /**
+   * Returns the size of each blob by its name, and removes what a crash left. Must be called first, and only once. A storage in the
+   * folder of a store calls `assertInPlace` before each change, because the folder at that path may have become another one.
+   */
+  open(assertInPlace?: () => void): Promise<Map<string, number>>;
   /** Undefined if the blob is missing. */
   read(name: string): Promise<Uint8Array | undefined>;
   /** Whether a blob is still there. Needed only if people can delete blobs while the node runs. */

@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { advice, isOutOfRoom, LatticeError, reason, systemErrorName } from "@lattice/model";
 import { system } from "@lattice/system";
 import type { BlobStorage } from "./blob-storage.ts";
-import { OLD_NOTES } from "../compat/old-notes.ts";
+import { OLD_NOTES } from "../old-notes.ts";
 import { Lanes } from "../lanes.ts";
 import { RESERVE_BYTES_MAX, RESERVE_SHARE } from "../limits.ts";
 
@@ -26,6 +26,7 @@ export class DirectoryStorage implements BlobStorage {
   readonly #setAside = new Set<string>();
   #writeCount = 0;
   #exists = false;
+  #assertInPlace: (() => void) | undefined;
 
   /** `onMisread` is called if a read of a file was wrong and the next one right. */
   constructor(directory: string, onMisread?: (path: string) => void) {
@@ -33,7 +34,8 @@ export class DirectoryStorage implements BlobStorage {
     this.#directory = directory;
   }
 
-  async open(): Promise<Map<string, number>> {
+  async open(assertInPlace?: () => void): Promise<Map<string, number>> {
+    this.#assertInPlace = assertInPlace;
     const names = await this.#read(readdir(this.#directory));
     const sizes = new Map<string, number>();
     const note = async (name: string): Promise<void> => {
@@ -90,6 +92,7 @@ export class DirectoryStorage implements BlobStorage {
   }
 
   async setAside(name: string): Promise<void> {
+    this.#assertInPlace?.();
     await system.renameInBackground(this.#path(name), this.#path(name + SET_ASIDE_ENDING));
     this.#setAside.add(name);
   }
@@ -104,6 +107,7 @@ export class DirectoryStorage implements BlobStorage {
 
   async flush(): Promise<void> {
     await this.#read(system.syncInBackground(this.#directory));
+    this.#assertInPlace?.();
   }
 
   async roomBytes(): Promise<number> {
@@ -131,6 +135,7 @@ export class DirectoryStorage implements BlobStorage {
   }
 
   async #removeFile(name: string): Promise<void> {
+    this.#assertInPlace?.();
     await rm(this.#path(name), { force: true }).catch((error: unknown) => {
       throw this.#described(error, "write to");
     });
@@ -141,6 +146,7 @@ export class DirectoryStorage implements BlobStorage {
     bytes: Uint8Array,
     isRepeat = false,
   ): Promise<void> {
+    this.#assertInPlace?.();
     try {
       if (!this.#exists) await this.#create();
       const file = await open(partial, "w", 0o600);

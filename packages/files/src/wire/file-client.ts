@@ -27,11 +27,13 @@ export class FileClient {
   readonly #pending: Pending[] = [];
   readonly #ending = new AbortController();
   readonly #onEnd: (end: ClientEnd) => void;
+  readonly #onPiece: StoreHost["onPiece"];
   readonly #timer: Timer;
   readonly #opening: Promise<Channel>;
 
   constructor(host: StoreHost, peer: PubKey, onEnd: (end: ClientEnd) => void) {
     this.#onEnd = onEnd;
+    this.#onPiece = host.onPiece;
     this.#timer = new Timer(host.clock, () => this.end(this.#pending.length > 0 ? "fault" : "ended"));
     this.#opening = host.dial(peer, this.#ending.signal).then(async (channel) => {
       void this.#read(channel);
@@ -57,6 +59,7 @@ export class FileClient {
         if (piece.length !== Math.min(PIECE_BYTES, bytes - at)) return "fault";
         (blob ??= new Uint8Array(bytes)).set(piece, at);
         at += piece.length;
+        this.#onPiece?.();
         if (!isLast) return "more";
         return nameOf(blob) === name ? finish(blob) : "fault";
       };

@@ -32,7 +32,14 @@ export class Responder implements Served {
     // A read can be a download from a bucket, which a request with a wrong size must not cause.
     const mayBeHere = blobs.has(request) || blobs.isSetAside(request.name);
     const bytes = mayBeHere ? await blobs.get(request.name) : undefined;
-    return blobFrames(bytes?.length === request.bytes ? bytes : undefined);
+    return bytes?.length === request.bytes ? this.#pieces(bytes) : blobFrames(undefined);
+  }
+
+  *#pieces(blob: Uint8Array): Iterable<Uint8Array> {
+    for (const frame of blobFrames(blob)) {
+      yield frame;
+      this.#options.host.onPiece?.();
+    }
   }
 
   async *#status(

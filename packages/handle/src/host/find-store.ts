@@ -1,11 +1,12 @@
 /** Finds the stores of a device, and says what to do if one is missing or has another type. */
-import { toStore } from "@lattice/api/internal";
+import { toStore, untilFirstSync } from "@lattice/api/internal";
 import type { Store } from "@lattice/kernel";
 import { idText, LatticeError, reason } from "@lattice/model";
 import type { Entry, NodeCore } from "@lattice/node";
-import type { ChildRequest } from "../calls.ts";
+import type { ChildRequest, Listed } from "../calls.ts";
 import type { StoreInfo } from "../types.ts";
 import type { Host } from "./host.ts";
+import { isUntouched } from "./is-untouched.ts";
 import { assertMember } from "./members.ts";
 import { waitUntil } from "./waits/wait-until.ts";
 
@@ -19,13 +20,53 @@ export function infoOf(node: NodeCore, entry: Entry): StoreInfo {
   };
 }
 
+export function listOf(node: NodeCore): Listed[] {
+  return node.entries().map((entry) => {
+    const { id, parentHash } = entry.row;
+    const isInner = parentHash === undefined ? node.isOfAccount(entry) : node.teamOfData(id) !== undefined;
+    return { ...infoOf(node, entry), ...(isInner && { isInner }) };
+  });
+}
+
+type Wanted = { store: string | undefined; type: string };
+
+const ACCOUNT_UNCHECKED =
+  "this device has no team, and cannot check whether its account has one: try again when a keeper or another device is online";
+
+/** Like `findStore`, but throws `unavailable` in place of `not-found` if the device's account may still bring the store. */
+export async function findArrivedStore(host: Host, wanted: Wanted, signal: AbortSignal): Promise<Entry> {
+  const { node } = host;
+  try {
+    return findStore(host, wanted);
+  } catch (error) {
+    if (!node.hasAccount || LatticeError.from(error).code !== "not-found") throw error;
+  }
+  const account = await node.account();
+  // Another device may have added a team since the last run.
+  if (account.root !== undefined) await untilFirstSync(node, account.root);
+  if (account.whyTeamIsAwaited(wanted.store) !== undefined) await account.fetchBriefly(signal);
+  try {
+    return findStore(host, wanted);
+  } catch (cause) {
+    if (LatticeError.from(cause).code !== "not-found") throw cause;
+    const { root } = account;
+    const isUnchecked = wanted.store === undefined && root !== undefined && node.hasMissedPeers(root);
+    const why = account.whyTeamIsAwaited(wanted.store) ?? (isUnchecked && ACCOUNT_UNCHECKED);
+    throw why ? new LatticeError("unavailable", why, { cause, details: { cause: "arriving" } }) : cause;
+  }
+}
+
 /** `store` is a name, a path, an id or the start of an id. Without it, finds the only root store of the type. */
-export function findStore(host: Host, { store, type }: { store: string | undefined; type: string }): Entry {
+export function findStore(host: Host, { store, type }: Wanted): Entry {
   const { node, words } = host;
-  if (store !== undefined) return resolve(host, store);
   const all = node
     .entries()
     .filter((entry) => entry.row.parentHash === undefined && !node.isOfAccount(entry));
+  if (store !== undefined) {
+    const named = all.filter((entry) => node.storeName(entry) === store);
+    const meant = withoutStandIns(node, named);
+    return meant.length === 1 && named.length > 1 ? meant[0]! : resolve(host, store);
+  }
   const alive = all.filter((entry) => !node.lifecycle.isDestroyed(entry) && !node.lifecycle.hasMoved(entry));
   // An account lists its other teams, which may have ended or be on their way.
   const isUsable = ({ store: root }: Entry): boolean =>
@@ -34,7 +75,13 @@ export function findStore(host: Host, { store, type }: { store: string | undefin
       !node.departures.stateOf(root) &&
       root.gate.find("locked")?.authors.length !== 0);
   const roots = node.hasAccount ? alive.filter(isUsable) : alive.length > 0 ? alive : all;
-  const [first, ...others] = roots.length === 1 ? roots : roots.filter(({ row }) => row.type === type);
+  const [first, ...others] =
+    roots.length === 1
+      ? roots
+      : withoutStandIns(
+          node,
+          roots.filter(({ row }) => row.type === type),
+        );
   if (first === undefined)
     throw new LatticeError("not-found", `${words.self} has no ${type} yet: join one with an invite`);
   if (others.length === 0) return first;
@@ -42,6 +89,14 @@ export function findStore(host: Host, { store, type }: { store: string | undefin
     "ambiguous",
     `${words.self} has ${others.length + 1} stores: pass the name or id of one to open`,
   );
+}
+
+/** A program that starts without its invite makes a store. While that is untouched, it gives way to a joined one of its name. */
+function withoutStandIns(node: NodeCore, roots: readonly Entry[]): Entry[] {
+  const joined = roots.filter(({ row }) => row.inviter !== undefined);
+  const hasTwin = (entry: Entry): boolean =>
+    joined.some((other) => ["", node.storeName(other)].includes(node.storeName(entry)));
+  return roots.filter((entry) => !hasTwin(entry) || !isUntouched(node, entry));
 }
 
 /** A child arrives a moment after its parent. While other members are connected, this waits a little for it, and then for its first sync. */
@@ -104,9 +159,12 @@ export function assertType({ row }: Entry, type: string): void {
   );
 }
 
+/** A handle names a store that this device has had. */
+const GONE = "it was deleted or has given way to a joined one, so open it again";
+
 export function openedStore(host: Host, text: string): Store {
   const { node, words } = host;
-  const { store, row, problem, isDeleting } = resolve(host, text);
+  const { store, row, problem, isDeleting } = resolve(host, text, GONE);
   if (store !== undefined) return store;
   if (isDeleting) throw new LatticeError("closed", "the store is being forgotten");
   const why = node.types.some(({ type }) => type === row.type) ? problem : words.unknownType(row.type);
@@ -118,12 +176,16 @@ export function isForgotten(node: NodeCore, id: string): boolean {
   return !node.entries().some(({ row, isDeleting }) => idText(row.id) === id && isDeleting !== true);
 }
 
-export function resolve({ node, words }: Host, text: string): Entry {
+export function resolve(
+  { node, words }: Host,
+  text: string,
+  whatToDo: string = "join it with an invite",
+): Entry {
   try {
     return node.resolve(text);
   } catch (error) {
     if (LatticeError.from(error).code !== "not-found") throw error;
-    throw new LatticeError("not-found", `${words.self} has no store "${text}": join it with an invite`, {
+    throw new LatticeError("not-found", `${words.self} has no store "${text}": ${whatToDo}`, {
       cause: error,
     });
   }

@@ -4,17 +4,32 @@
  * Calls go to the node's own handlers, as in a daemon. The table gives them the names and shapes of `Handlers`, and adds
  * what an app needs: a default store, and a join that also works offline.
  */
-import { betweenSwitches, freeFiles, putChunk, putFile } from "@lattice/api/internal";
+import {
+  betweenSwitches,
+  freeFiles,
+  putChunk,
+  putFile,
+  teamOf,
+  untilDataSynced,
+  untilFirstSync,
+} from "@lattice/api/internal";
 import type { Store } from "@lattice/kernel";
-import { LatticeError } from "@lattice/model";
-import { foregroundTimers, pause } from "@lattice/model/internal/waiting";
+import { idText, LatticeError } from "@lattice/model";
 import { FetchProgress } from "@lattice/node";
 import type { Handlers } from "../calls.ts";
 import { inviteIn } from "../invite-link.ts";
-import { SYNC_AGAIN_MS } from "../limits.ts";
 import { accountHandlers } from "./account-calls.ts";
 import { createTeam } from "./create-team.ts";
-import { assertType, ensureChild, findChild, findStore, infoOf, openedStore, resolve } from "./find-store.ts";
+import {
+  assertType,
+  ensureChild,
+  findChild,
+  findArrivedStore,
+  infoOf,
+  listOf,
+  openedStore,
+  resolve,
+} from "./find-store.ts";
 import { forget } from "./forget.ts";
 import { fileHolders, watchHoldings } from "./holdings.ts";
 import type { Host } from "./host.ts";
@@ -25,9 +40,10 @@ import { operateOn } from "./operate.ts";
 import { readChunk } from "./read-chunk.ts";
 import { callMethod, streamMethod } from "./store-calls.ts";
 import { statusOf, watchStatus } from "./store-status.ts";
+import { openedData } from "./team-data.ts";
 import { forUsers } from "./users/for-users.ts";
 import { untilConfirmed } from "./waits/until-confirmed.ts";
-import { waitUntil } from "./waits/wait-until.ts";
+import { untilSynced } from "./waits/until-synced.ts";
 import { watchKeepers } from "./watches/watch-keepers.ts";
 import { watchNotices } from "./watches/watch-notices.ts";
 import { watch } from "./watches/watch.ts";
@@ -44,6 +60,7 @@ function plainHandlers(host: Host): Handlers {
     assertMember(node, opened(request.store));
     return request;
   };
+  const dataId = async (store: string): Promise<string> => idText((await openedData(host, store)).id);
   /** For a call that may run twice. */
   const repeatable =
     <Request, Reply>(handler: (request: Request, signal: AbortSignal) => Reply | Promise<Reply>) =>
@@ -66,9 +83,10 @@ function plainHandlers(host: Host): Handlers {
   const join: Handlers["join"] = (request, signal) => joinOnce(host, request, { signal });
   const prune: Handlers["prune"] = once(async (request, signal) => {
     const { store, ...choices } = writable(request);
+    const data = await openedData(host, store);
     if (choices.isErasure)
-      return { warnings: (await node.pruning.erase(opened(store), { ...choices, signal })).warnings };
-    await node.pruning.prune(opened(store), { ...choices, signal });
+      return { warnings: (await node.pruning.erase(data, { ...choices, signal })).warnings };
+    await node.pruning.prune(data, { ...choices, signal });
     return undefined;
   });
   const renaming = (isOfPerson: boolean): Handlers["rename"] =>
@@ -84,20 +102,19 @@ function plainHandlers(host: Host): Handlers {
     ...accountHandlers(host, operate),
     joinAccountTeam: (request, signal) => joinOnce(host, request, { signal, isForAccount: true }),
     join,
-    joinWithPhrase: join,
     findInvited: repeatable((invite, signal) => findInvited(host, inviteIn(invite) ?? invite, signal)),
     async progress(invite) {
       const top = invite ? node.storeOfInvite(inviteIn(invite) ?? invite) : undefined;
       return invite && !top ? { writeCount: 0 } : node.service(FetchProgress).of(top);
     },
-    list: () => betweenSwitches(node, () => node.entries().map((entry) => infoOf(node, entry))),
-    find: repeatable(async (request) => {
-      const entry = findStore(host, request);
+    list: () => betweenSwitches(node, () => listOf(node)),
+    find: repeatable(async (request, signal) => {
+      const entry = await findArrivedStore(host, request, signal);
       assertType(entry, request.type);
       const info = infoOf(node, entry);
       const store = opened(info.id);
-      // The team may have arrived by itself a moment ago, and an app looks for the child with its tables next.
-      // After a crash, the start adopts that child only when all teams are open.
+      // The team may have arrived by itself a moment ago, and the caller may list its children next.
+      // After a crash, the start adopts those only when all teams are open.
       if (node.hasAccount || node.isStarting) await node.adoptChildren(store);
       return info;
     }),
@@ -111,14 +128,21 @@ function plainHandlers(host: Host): Handlers {
     },
     createTeam: (request, signal) => createTeam(host, request, signal),
     findChild: repeatable(async ({ parent, name, type }, signal) => {
+      // Another member may have created it since the last run.
+      if (node.resolveBelow(resolve(host, parent), name) === undefined)
+        await untilFirstSync(node, opened(parent));
       const entry = await findChild(node, opened(parent), name, signal);
       assertType(entry, type);
       return infoOf(node, entry);
     }),
+    findData: repeatable(async (store, signal) => {
+      const { root, data } = teamOf(node, node.entryOf(opened(store)));
+      if (data === root) return undefined;
+      const id = await dataId(store);
+      return infoOf(node, await findChild(node, opened(store), id, signal));
+    }),
     createChild,
-    createChildWithWindow: createChild,
     ensureChild: ensure,
-    ensureChildWithWindow: ensure,
     call: (call, signal) => callMethod(host, call, signal),
     subscribe: (call, signal) => streamMethod(host, call, signal),
     callAt: repeatable(
@@ -127,9 +151,11 @@ function plainHandlers(host: Host): Handlers {
     restore: once(
       async (request, signal) => await (await import("./past-calls.ts")).restore(host, request, signal),
     ),
-    putChunk: repeatable(async (request) => (await putChunk(node, writable(request))).hash),
-    putFile: repeatable(({ store, size, hashes }) =>
-      putFile(node, writable({ store, size, chunkHashes: hashes })),
+    putChunk: repeatable(
+      async ({ store, data }) => (await putChunk(node, writable({ store: await dataId(store), data }))).hash,
+    ),
+    putFile: repeatable(async ({ store, size, hashes }) =>
+      putFile(node, writable({ store: await dataId(store), size, chunkHashes: hashes })),
     ),
     readChunk: repeatable((request, signal) => readChunk(host, request, signal)),
     freeFiles: repeatable(async (store) => Number((await freeFiles(node, { store })).size)),
@@ -137,8 +163,12 @@ function plainHandlers(host: Host): Handlers {
     watchStatus: (store, signal) => watchStatus(host, store, signal),
     confirmed: repeatable((store, signal) => untilConfirmed(host, store, signal)),
     synced: (request, signal) => untilSynced(host, request, signal),
+    firstSync: repeatable((store) => untilDataSynced(node, idText(opened(store).id))),
+    handOn: repeatable((store, signal) => node.handOn(opened(store), signal)),
     watchHoldings: (store, signal) => watchHoldings(host, store, signal),
-    fileHolders: repeatable(({ store, files }) => fileHolders(node, opened(store), files)),
+    fileHolders: repeatable(async ({ store, files }) =>
+      fileHolders(node, await openedData(host, store), files),
+    ),
     members: repeatable((store) => membersOf(node, opened(store))),
     watchMembers: (id, signal) =>
       watch(host, id, { signal, causes: [], read: (store) => membersOf(node, store) }),
@@ -156,29 +186,6 @@ function plainHandlers(host: Host): Handlers {
       await node.upgrade(node.rootOf(opened(writable({ store }).store)));
     }),
     prune,
-    pruneWithCheckpoints: prune,
     forget: once(({ store, force }) => forget(host, resolve(host, store), force)),
   };
-}
-
-/** Waits until a store and its children show all that the connected members and the keepers had. */
-async function untilSynced(
-  host: Host,
-  { store: id, wait }: { store: string; wait: boolean },
-  signal: AbortSignal,
-): Promise<void> {
-  const { node } = host;
-  const isOnline = (): boolean => node.livePeers(node.rootOf(openedStore(host, id))).length > 0;
-  for (;;) {
-    await node.whenAllSwitched();
-    assertMember(node, openedStore(host, id));
-    const wasOnline = isOnline();
-    if (await node.custody.catchUp(openedStore(host, id), signal)) return;
-    // This device may have started a moment ago.
-    if (!wasOnline) await waitUntil(isOnline, signal);
-    if (!wait && (wasOnline || !isOnline()))
-      throw new LatticeError("unavailable", "no member or keeper that has all of the store is reachable");
-    if (wasOnline) await pause(foregroundTimers, SYNC_AGAIN_MS);
-    signal.throwIfAborted();
-  }
 }

@@ -1,4 +1,5 @@
 /** Tells an app who holds its writes and files. The node's custody judges that, and this file only converts its answers. */
+import { teamOf } from "@lattice/api/internal";
 import type { Store } from "@lattice/kernel";
 import { toHex, type FileRef } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
@@ -8,11 +9,14 @@ import { isOutside } from "./members.ts";
 import { watch } from "./watches/watch.ts";
 
 export function watchHoldings(host: Host, id: string, signal: AbortSignal): AsyncIterable<Holding[]> {
+  const { node } = host;
+  const stores = (own: Store): Store[] => [teamOf(node, node.entryOf(own)).data.store ?? []].flat();
   return watch(host, id, {
     signal,
+    stores,
     causes: ["writes", "holders"],
     tellsFiles: true,
-    read: (store) => holdingsOf(host.node, store),
+    read: (own) => stores(own).flatMap((data) => holdingsOf(node, data)),
   });
 }
 

@@ -5,6 +5,7 @@ import { JOIN_CHILD_COUNT_MAX } from "../limits.ts";
 import { problemIn } from "../problem-of.ts";
 import { assertType, infoOf, openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
+import { fetchData } from "./team-data.ts";
 import { waitUntil } from "./waits/wait-until.ts";
 import { joinWithPhrase } from "./with-phrase.ts";
 
@@ -37,7 +38,7 @@ export async function* joinOnce(
   }
   const store = infoOf(node, node.storeOfInvite(invite)!);
   const opened = openedStore(host, store.id);
-  // An app looks for the child with its tables next.
+  // The caller may list the children next.
   if (isJoining && opened.system.children().length <= JOIN_CHILD_COUNT_MAX) await node.adoptChildren(opened);
   if (isForAccount && !isJoining) await (await node.account()).relist(opened);
   const unused = whyInviteAdmitsNobody(opened, invite);
@@ -51,9 +52,11 @@ export async function* joinOnce(
   const warning = why && `${why}; to join as somebody else, sign out first`;
   const problems = warnings.filter((said) => said !== unused).map((said) => problemIn(said));
   const advice = problems.map(({ text }) => text);
+  const writeCount = opened.history.local.summary().count;
+  await fetchData(host, store.id, { isNewMember: isJoining, signal });
   yield {
     stage: "done",
-    writeCount: opened.history.local.summary().count,
+    writeCount,
     store: { ...store, warning, isInviteUnused: unused !== undefined, advice, problems },
   };
 }

@@ -1,10 +1,11 @@
 /** A device that runs its node, or is attached to it, for as long as a handle or a call needs it. Service. */
-import { checkOptions, LatticeError } from "@lattice/model";
+import { gapOf } from "@lattice/api/internal";
+import { checkCalls, LatticeError } from "@lattice/model";
 import type { NodeCore } from "@lattice/node";
 import { abortError } from "@lattice/rpc/calling";
 import { isStoreType, type StoreType } from "@lattice/store";
 import type { Calls, Opened } from "../calls.ts";
-import { checkText, checkCalledType } from "../check-arguments.ts";
+import { checkCalledType } from "../checks/check-type.ts";
 import type {
   CreateOptions,
   Device,
@@ -15,8 +16,9 @@ import type {
   TypeOptions,
 } from "../device.ts";
 import { createOver, creationOf } from "../create-over.ts";
+import { DEVICE_RULES } from "../checks/handle-rules.ts";
 import { Handle } from "../handle.ts";
-import { checkJoin, joinOver } from "../join-over.ts";
+import { joinOver } from "../join-over.ts";
 import { problemOf } from "../problem-of.ts";
 import { withFirstCreations } from "../remote/first-creations.ts";
 import { closedError, keeping, Share } from "../share.ts";
@@ -24,7 +26,6 @@ import { forgetAll } from "./forget.ts";
 import { handlersOf } from "./handlers.ts";
 import { DEVICE_WORDS, type Host } from "./host.ts";
 import { LocalCalls, type LocalCall } from "./local-calls.ts";
-import { gapOf } from "./store-calls.ts";
 import { StartGate } from "./waits/start-gate.ts";
 import type { CalledType } from "../store-service.ts";
 import type { SignalOptions } from "../types.ts";
@@ -35,6 +36,8 @@ export interface Running extends Pick<Host, "isForPages" | "isPage" | "isOffline
   readonly reserve?: () => Reservation;
   /** Only a node in a folder has it. */
   readonly draftPreview?: DraftPreview;
+  /** Only a node in a folder has it. Throws if the files of the store with this id were deleted or replaced. */
+  readonly assertSaved?: (store: string) => void;
   close(): Promise<void>;
 }
 
@@ -63,6 +66,10 @@ export interface Attached {
   addType(type: StoreType): Promise<void>;
   /** Throws unless the node runs in this program. */
   running(): Promise<Running>;
+  /** See `Running`. */
+  assertSaved(store: string): Promise<void>;
+  /** Makes the call `handOn`, which `close` then waits for. Never rejects. */
+  handOn(store: string): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -84,14 +91,16 @@ export class LocalDevice implements Device {
   readonly #home: Home;
   readonly #runs: Map<string | undefined, Run>;
 
+  static {
+    checkCalls("", this.prototype, DEVICE_RULES);
+  }
+
   constructor(home: Home) {
     this.#home = home;
     this.#runs = home.key === undefined ? new Map() : sharedRuns;
   }
 
   async open<Client>(store: string | undefined, options: TypeOptions<Client>): Promise<StoreHandle<Client>> {
-    if (store !== undefined) checkText("the name or id of the store", store);
-    checkOptions("open", options, {});
     const { type, signal } = options;
     return await this.#handle(type, async ({ calls }) => {
       const misses = this.#home.misses?.();
@@ -107,7 +116,6 @@ export class LocalDevice implements Device {
   }
 
   async join<Client>(invite: string, options: JoinOptions<Client>): Promise<StoreHandle<Client>> {
-    checkJoin(invite, options);
     return await this.#handle(options.type, (share) => joinOver(share, invite, options));
   }
 
@@ -136,7 +144,6 @@ export class LocalDevice implements Device {
   }
 
   async signOut(options: SignOutOptions = {}): Promise<void> {
-    checkOptions("signOut", options, { force: "boolean?", store: "string?", phrase: "string?" });
     const { force = false, store, phrase, signal = new AbortController().signal } = options;
     const run = this.#running();
     const share = new LocalShare(run, undefined);
@@ -249,6 +256,19 @@ class Run {
     return await (await this.#withTypes()).running();
   }
 
+  /** Only for a handle, which exists once the node has started. */
+  async assertSaved(store: string): Promise<void> {
+    await (await this.#started).assertSaved?.(store);
+  }
+
+  /** Only for a handle. If the node stops meanwhile, its last sync takes over, so that no close pays for two. */
+  async handOn(store: string): Promise<void> {
+    const started = await this.#started;
+    if ("calls" in started) return await started.handOn(store);
+    // A store that was forgotten or has failed has nothing to hand on, and the last handle gets the error of the stop.
+    await this.calls.request("handOn", store).catch(() => Promise.allSettled([this.stopped]));
+  }
+
   /** Undefined if the node has stopped, or another program has started it. */
   async startedHere(): Promise<Running | undefined> {
     const started = await this.#started;
@@ -334,7 +354,13 @@ class LocalShare extends Share {
     return gapOf(service.methods.find(({ name }) => name === method)!);
   }
 
-  protected async release(): Promise<void> {
-    if (--this.#run.shareCount === 0) await this.#run.stop(closedError()).finally(this.#run.onReleased);
+  protected async release(store: string | undefined): Promise<void> {
+    const run = this.#run;
+    const handedOn = store === undefined ? undefined : run.handOn(store);
+    const isLast = --run.shareCount === 0;
+    const released = isLast
+      ? run.stop(closedError()).finally(run.onReleased)
+      : store && run.assertSaved(store);
+    await Promise.all([handedOn, released]);
   }
 }

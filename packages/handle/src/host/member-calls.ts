@@ -1,4 +1,4 @@
-/** The named calls about members, invites and keepers. Each only gives an operation its released shape. */
+/** The named calls about members, invites and keepers. Each only gives an operation the shape that a handle has for it. */
 import { idText } from "@lattice/model";
 import type { Handlers } from "../calls.ts";
 import type { InviteInfo, Problem } from "../types.ts";
@@ -28,7 +28,6 @@ export function memberHandlers(host: Host, operate: Operate) {
     void (await noting("revoke", request, signal));
   return {
     invite,
-    inviteGroup: invite,
     addDevice: async ({ store, isForPage }, signal) =>
       (await noting("addDevice", { store, isForPage }, signal)).token,
     invites: async (request) =>
@@ -45,9 +44,7 @@ export function memberHandlers(host: Host, operate: Operate) {
     uninvite: async ({ store, id }) => void (await noting("uninvite", { store, invite: id })),
     link: async (store) => (await operate("link", { store })).link,
     setRole,
-    setRoleWithPhrase: setRole,
     remove,
-    removeWithPhrase: remove,
     removeDevice: async (request, signal) => void (await noting("revokeDevice", request, signal)),
     handOver: async (request) => void (await noting("handOver", request)),
     keepWrites: async (request) =>

@@ -1,7 +1,17 @@
 /** The edge between a handle and the table of operations. It turns plain JSON into a request, and the reply back. */
 import { OPERATIONS, runOperation } from "@lattice/api/internal";
 import type { OperationName, RequestOf } from "@lattice/api/internal/signatures";
-import { fromHex, idText, kindOf, LatticeError, say, toHex, type PubKey, type Reason } from "@lattice/model";
+import {
+  fromHex,
+  idText,
+  kindOf,
+  LatticeError,
+  say,
+  toHex,
+  unknownName,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
 import { isForBrowsers } from "@lattice/net";
 import type { PlainReply, PlainRequest } from "../operations.ts";
 import { problemIn } from "../problem-of.ts";
@@ -9,7 +19,6 @@ import { openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
 import { assertMember } from "./members.ts";
 
-const OR_OLDER = "check the name, or reload all tabs if one runs older code";
 /** Leaving twice does no harm, and a removal is checked when its target is known. */
 const OPEN_TO_OUTSIDERS = new Set<OperationName>(["leave", "revoke", "revokeDevice", "removeKeeper"]);
 
@@ -24,7 +33,7 @@ export function operateOn(host: Host): Operate {
   const { node, isForPages = isForBrowsers } = host;
   return async (name, { store, isForPage, ...given }, signal = new AbortController().signal) => {
     if (!Object.hasOwn(OPERATIONS, name))
-      throw new LatticeError("unimplemented", `there is no operation "${name}": ${OR_OLDER}`);
+      throw new LatticeError("unimplemented", `there is no operation "${name}": check the name`);
     const { kind, defaults } = OPERATIONS[name];
     const request = requestOf(name, "store" in defaults ? { ...given, store } : given);
     await node.whenAllReopened();
@@ -34,19 +43,28 @@ export function operateOn(host: Host): Operate {
       if (opened && !node.departures.mayContest(node.rootOf(opened), target)) assertMember(node, opened);
     };
     const pageCanDial = isForPage ? isForPages : undefined;
-    const caller = { ...host, signal, needsAdmitter: true, pageCanDial, assertMayRemove };
+    const caller = {
+      ...host,
+      signal,
+      needsAdmitter: true,
+      mayShareNames: true,
+      pageCanDial,
+      assertMayRemove,
+    };
     return plain(await runOperation(node, { name, request }, caller), "") as never;
   };
 }
 
-/** An unknown field is refused, because it may come from a newer tab that relies on it. */
+/** An unknown field is refused, because it is most likely mistyped. */
 function requestOf<Name extends OperationName>(name: Name, given: object): RequestOf<Name> {
   const { defaults, optional } = OPERATIONS[name];
   const examples = new Map<string, unknown>(Object.entries({ ...defaults, ...optional }));
   const fields = Object.entries(given).flatMap(([field, value]: [string, unknown]) => {
     if (value === undefined) return [];
-    if (!examples.has(field))
-      throw new LatticeError("unimplemented", `${name} has no field "${field}": ${OR_OLDER}`);
+    if (!examples.has(field)) {
+      const known = [...examples.keys()].filter((each) => each !== "store");
+      throw new LatticeError("invalid-argument", `${name} has no field ${unknownName(field, known)}`);
+    }
     const [wanted, read] = readLike(examples.get(field), value);
     if (read !== undefined) return [[field, read]];
     throw new LatticeError(

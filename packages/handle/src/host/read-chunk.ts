@@ -1,4 +1,4 @@
-import { filesOf, readFile } from "@lattice/api/internal";
+import { filesOf, openData, readFile } from "@lattice/api/internal";
 import { advice, CHUNK_BYTES, LatticeError, reason, type PubKey } from "@lattice/model";
 import type { ChunkRequest } from "../calls.ts";
 import { fileTooLarge } from "../file-too-large.ts";
@@ -20,9 +20,9 @@ export async function readChunk(
     return await read();
   } catch (error) {
     if (!isUnavailable(error)) throw error;
-    if (node.livePeers(node.open(store)).length === 0) throw notHere(words, error);
+    if (node.livePeers(openData(node, store)).length === 0) throw notHere(words, error);
   }
-  const opened = node.open(store);
+  const opened = openData(node, store);
   const { replicator, copies } = await filesOf(node, opened);
   const { quotas } = await node.keepers();
   const peers = node.livePeers(opened);

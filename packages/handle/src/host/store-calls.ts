@@ -1,19 +1,18 @@
 /** Passes the calls of handles to the node's handlers for the methods of a store. */
-import { call, eventsOf, methodOf } from "@lattice/api/internal";
+import { call, eventsOf, gapOf, hasDataMoved, methodOf } from "@lattice/api/internal";
 import type { Store } from "@lattice/kernel";
 import { LatticeError } from "@lattice/model";
 import type { StoreMethod } from "@lattice/store";
 import type { MethodCall, StreamEvent } from "../calls.ts";
-import { openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
 import { assertMember } from "./members.ts";
+import { openedData } from "./team-data.ts";
 
 const NONE = new Uint8Array(0);
 
 export async function callMethod(host: Host, request: MethodCall, signal: AbortSignal): Promise<Uint8Array> {
   const { node } = host;
-  await node.whenReopened(request.store);
-  const store = openedStore(host, request.store);
+  const store = await openedData(host, request.store);
   if (checkedMethod(host, store, request).kind === "command") assertMember(node, store);
   const { message } = await call(node, { stale: false, resume: NONE, ...request }, signal);
   // The caller has its first answer, so the other stores may open.
@@ -21,15 +20,14 @@ export async function callMethod(host: Host, request: MethodCall, signal: AbortS
   return message;
 }
 
-/** Continues after a switch. Fails with `closed` if the store stays closed, so that a watch does not end silently. */
+/** Continues after a switch, and in a data child that appears. Fails with `closed` if the store stays closed, so that a watch does not end silently. */
 export async function* streamMethod(
   host: Host,
   request: MethodCall,
   signal: AbortSignal,
 ): AsyncIterable<StreamEvent> {
   const { node } = host;
-  await node.whenReopened(request.store);
-  let store = openedStore(host, request.store);
+  let store = await openedData(host, request.store);
   const method = checkedMethod(host, store, request);
   let { first, resume = NONE } = request;
   for (;;) {
@@ -44,6 +42,12 @@ export async function* streamMethod(
         yield event;
       }
     } catch (error) {
+      if (hasDataMoved(error)) {
+        store = await openedData(host, request.store);
+        first = gapOf(method.info);
+        resume = NONE;
+        continue;
+      }
       if (store.isOpen) throw error;
       failure = error;
     }
@@ -53,13 +57,6 @@ export async function* streamMethod(
     store = next;
     first = hasBegun && resume.length === 0 ? gapOf(method.info) : undefined;
   }
-}
-
-/** A watch that starts again would not report what was deleted meanwhile. Undefined if its events have no kind for a gap. */
-export function gapOf({ O: event }: StoreMethod["info"]): Uint8Array | undefined {
-  const field = event.fields.find(({ name }) => name === "kind");
-  const kind = field?.kind === "enum" ? field.T()[1]["GAP"] : undefined;
-  return kind === undefined ? undefined : event.toBinary(event.create({ kind }));
 }
 
 /** Throws if the method is missing. The caller took it from its own copy of the type, which may be newer. */

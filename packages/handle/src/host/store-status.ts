@@ -33,7 +33,7 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
     ...parts.flatMap((part) =>
       problemsOf(host, part)
         .filter((said) => !isOwn(said))
-        .map((said) => (part.store === store ? said : reason`${part.path}: ${said}`)),
+        .map((said) => (part.path === parts[0]?.path ? said : reason`${part.path}: ${said}`)),
     ),
     ...closed.map((part) =>
       failedAmong(node, [part]).length > 0

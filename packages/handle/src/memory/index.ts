@@ -1,2 +1,1 @@
-export type { MemoryDevices } from "./device-group.ts";
-export { memoryDevices, type MemoryDevicesOptions } from "./memory-devices.ts";
+export { memoryDevices } from "./memory-devices.ts";

@@ -1,8 +1,8 @@
 /** Devices for tests, on a network of their own. */
-import { checkOptions, kindOf, LatticeError } from "@lattice/model";
+import { checkArguments, LatticeError } from "@lattice/model";
 import { MemoryNetwork } from "@lattice/net/internal";
 import type { StoreType } from "@lattice/store";
-import { checkText, checkType } from "../check-arguments.ts";
+import { checkType } from "../checks/check-type.ts";
 import { Activity } from "./activity.ts";
 import type { MemoryDevices } from "./device-group.ts";
 import { devicesOn } from "./devices-on.ts";
@@ -14,12 +14,10 @@ export interface MemoryDevicesOptions {
 
 /** Each device has its name in the lists of members. */
 export function memoryDevices(names: readonly string[], options: MemoryDevicesOptions = {}): MemoryDevices {
-  if (!Array.isArray(names))
-    throw new LatticeError("invalid-argument", `memoryDevices needs an array of names, not ${kindOf(names)}`);
-  checkOptions("memoryDevices", options, { types: "array?" });
+  checkArguments("memoryDevices", [names, options], ["the names: array", { types: "array?" }]);
   const { types = [] } = options;
   for (const type of types) checkType(type);
-  for (const name of names) checkText("the name of a device", name);
+  for (const name of names) checkArguments("memoryDevices", [name], ["the name of a device: string"]);
   if (new Set(names).size < names.length)
     throw new LatticeError("invalid-argument", "two devices have the same name: give each its own");
   const activity = new Activity();

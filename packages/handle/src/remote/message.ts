@@ -1,6 +1,6 @@
 /**
  * The calls between the tabs of a site, or the programs of a folder, and their answers. The *leader* runs the node, and `tab`
- * names a caller. They may run different versions, so fields are only ever added.
+ * names a caller.
  */
 import type { ErrorCode } from "@lattice/model";
 

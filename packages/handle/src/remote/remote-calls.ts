@@ -29,20 +29,13 @@ interface OpenCall {
 export class RemoteCalls<Table extends Record<keyof Table, AnyHandler> = Handlers> {
   readonly #tab: string;
   readonly #send: (message: ToLeader) => void;
-  readonly #complete: (name: string, value: unknown) => unknown;
   readonly #open = new Map<number, OpenCall>();
   #count = 0;
   #term: number | undefined;
   #failure: LatticeError | undefined;
   readonly startedMs: number = Date.now();
 
-  /** `complete` adds to a reply or an event what an older leader leaves out. */
-  constructor(
-    tab: string,
-    send: (message: ToLeader) => void,
-    complete = (_name: string, value: unknown) => value,
-  ) {
-    this.#complete = complete;
+  constructor(tab: string, send: (message: ToLeader) => void) {
     this.#tab = tab;
     this.#send = send;
   }
@@ -111,11 +104,11 @@ export class RemoteCalls<Table extends Record<keyof Table, AnyHandler> = Handler
     // Ignores answers of an earlier leader, except that a write is done: that write is on disk, and must not be repeated.
     if (message.term !== this.#term && !(call.isWrite && message.kind === "done")) return;
     if (message.kind === "dropped") return this.#sendCall(message.id);
-    if (message.kind === "event") return call.onEvent?.(this.#complete(call.name, message.value));
+    if (message.kind === "event") return call.onEvent?.(message.value);
     this.#open.delete(message.id);
     if (message.kind === "failed")
       call.end.reject(new LatticeError(message.code, message.message, { details: message.details }));
-    else call.end.resolve(this.#complete(call.name, message.value));
+    else call.end.resolve(message.value);
   }
 
   /** Rejects all calls, also later ones. */

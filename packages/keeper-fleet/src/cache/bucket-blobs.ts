@@ -119,17 +119,19 @@ export class BucketBlobs implements BlobStorage {
 
   /** The notes say which files the store should have, and who else holds them. */
   async readNotes(): Promise<string | undefined> {
-    const place = { team: this.#fence.team, store: this.#store };
-    this.#savedNotes = await this.#orEndFence(readFileNotes(this.#ports.database, place));
+    this.#savedNotes = await this.#readSavedNotes();
     return textOfNotes(this.#savedNotes);
   }
 
   async writeNotes(text: string): Promise<void> {
-    this.#savedNotes = await writeFileNotes(this.#fence, {
-      store: this.#store,
-      text,
-      saved: this.#savedNotes,
-    });
+    const saved = this.#savedNotes ?? (await this.#readSavedNotes());
+    this.#savedNotes = await writeFileNotes(this.#fence, { store: this.#store, text, saved });
+  }
+
+  #readSavedNotes(): Promise<SavedNotes> {
+    return this.#orEndFence(
+      readFileNotes(this.#ports.database, { team: this.#fence.team, store: this.#store }),
+    );
   }
 
   /** Runs a read, which needs no lock, with the team as `$1` and the store as `$2`. */

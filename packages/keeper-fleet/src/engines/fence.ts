@@ -87,7 +87,7 @@ export function moveError(cause?: unknown): LatticeError {
   return new LatticeError("unavailable", MOVE_TEXT, { cause });
 }
 
-/** This compares the text, because the error may have come from another process, even of an older release. */
+/** This compares the text, because the error may have come from another process. */
 export function isMoveError(error: unknown): boolean {
   return error instanceof LatticeError && error.message === MOVE_TEXT;
 }

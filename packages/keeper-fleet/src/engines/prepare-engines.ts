@@ -8,6 +8,7 @@
  * complete.
  */
 import { advice, LatticeError, reason, type Reason } from "@lattice/model";
+import { PREVIOUS_RELEASE, VERSION } from "@lattice/model/internal/version";
 import { MARK_LAG_MS_MAX, RETENTION_MS } from "../limits.ts";
 import { addTables } from "./additions.ts";
 import { getJson, type Database, type Engines } from "./engines.ts";
@@ -90,6 +91,7 @@ export async function prepareEngines(engines: Engines, keys: Preparation, nowMs:
   if (isRetired) assertUndone(known, keys);
   // All processes must accept the same tokens, so that key can change only while none runs.
   if (hasNewTokenKey && known.processCount > 0) throw otherKeys(database);
+  await refuseOldProcesses(database);
 
   await addTables(database);
   const mark = await getJson<Mark>(bucket, MARK_KEY);
@@ -129,6 +131,23 @@ export async function prepareEngines(engines: Engines, keys: Preparation, nowMs:
       "token.key is not the one that this keeper had before, so all earlier tokens are void: if that is a mistake, stop, and start with the right one",
     );
   return [...warnings, ...(await durabilityWarnings(database))];
+}
+
+/**
+ * Throws if processes run that are older than the previous release. Only those leave the table `first_start` without a
+ * row. Later ones add that before they take a lease, so the leases are read first.
+ */
+async function refuseOldProcesses(database: Database): Promise<void> {
+  const running = await database.query<{ address: string }>(
+    "select address from lattice.processes where expires > now() order by address",
+  );
+  if (running.length === 0) return;
+  const tables = await database.query("select where to_regclass('lattice.first_start') is not null");
+  if (tables.length > 0 && (await database.query("select from lattice.first_start")).length > 0) return;
+  const addresses = running.map(({ address }) => address).join(", ");
+  throw mismatch(
+    `Lattice ${VERSION} refuses processes older than ${PREVIOUS_RELEASE} (${addresses}): stop all processes, update them, then start them again`,
+  );
 }
 
 /** A machine that was forgotten must not bring back a key that has leaked, so only the operator can. */

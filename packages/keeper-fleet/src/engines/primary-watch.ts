@@ -184,7 +184,7 @@ export class PrimaryWatch {
   }
 
   /**
-   * All processes read this note, also those of release 0.5. A note that is later than `fromMs` covers this loss
+   * All processes read this note. A note that is later than `fromMs` covers this loss
    * already. Without `fromMs`, the last pulse gives the time.
    */
   async #noteRestore(fromMs: number | undefined): Promise<void> {

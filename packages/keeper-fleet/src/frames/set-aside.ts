@@ -14,8 +14,8 @@ import type { Head } from "./load-team.ts";
 
 /**
  * `$3` is the last frame, `$4` the head, `$5` its parts, and `$6` the first frame of the new logs. A part with an
- * infinite `delete_ms` is neither loaded nor collected, also by release 0.5. A key is taken only if that release has
- * deleted the team, and left these rows.
+ * infinite `delete_ms` is neither loaded nor collected. A key is taken only if release 0.5 has deleted the team,
+ * and left these rows.
  */
 const SET_ASIDE = {
   lock: `update lattice.teams set snapshot_seq = seq, snapshot_bytes = 0, seq = seq + 1, frame_bytes = length($6::bytea)

@@ -91,7 +91,7 @@ class TlsLinks {
 
   /** Resolves with the address that the others must dial. */
   async listen(host: string, port: number): Promise<string> {
-    await once(this.#server.listen(port, host), "listening").catch((cause: unknown) => {
+    await once(this.#server.listen({ host, port, exclusive: true }), "listening").catch((cause: unknown) => {
       const why = systemErrorName(cause);
       const text = `cannot listen for other processes on ${host}:${port} (${why}): give an address of this machine with a free port`;
       throw new LatticeError(why === "EADDRINUSE" ? "in-use" : "invalid-argument", text, { cause });

@@ -65,5 +65,5 @@ export class Customers {
 }
 
 export function suspension(): LatticeError {
-  return new LatticeError("resource-exhausted", "the account is suspended: ask the keeper's operator");
+  return new LatticeError("resource-exhausted", "the customer is suspended: ask the keeper's operator");
 }

@@ -40,8 +40,8 @@ export function assertRoomForTeam({ grant, teamCount, usedBytes }: Account, { is
   // The count includes teams on trial, also those of other processes. Each is dropped when it has been idle.
   if (!isGuest && teamCount >= grant.teamCountMax)
     throw full(
-      `the account may have ${counted(grant.teamCountMax, "team")}`,
+      `the customer may have ${counted(grant.teamCountMax, "team")}`,
       ", or if an earlier attempt was interrupted, try again in a few minutes",
     );
-  if (usedBytes >= grant.quotaBytes) throw full("the quota of the account is full");
+  if (usedBytes >= grant.quotaBytes) throw full("the quota of the customer is full");
 }

@@ -56,7 +56,7 @@ export class Operator {
     if (prefix !== undefined && named.length !== 1)
       throw new LatticeError(
         "not-found",
-        `the account has ${named.length === 0 ? "no team" : "several teams"} whose id begins with "${prefix}"`,
+        `the customer has ${named.length === 0 ? "no team" : "several teams"} whose id begins with "${prefix}"`,
       );
     await this.#change(account, "teams deleted", ({ deletedMs }) => ({
       deletedMs: { ...deletedMs, ...Object.fromEntries(named.map((id) => [id, this.#nowMs])) },
@@ -104,5 +104,5 @@ export class Operator {
 }
 
 function unknownAccount(account: string): LatticeError {
-  return new LatticeError("not-found", `no team belongs to the account "${account}"`);
+  return new LatticeError("not-found", `no team belongs to the customer "${account}"`);
 }

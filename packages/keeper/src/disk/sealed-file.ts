@@ -1,4 +1,4 @@
-/** A JSON object with a checksum, and a spare copy beside it. Release 0.3 wrote records without either, and ignores both. */
+/** A JSON object with a checksum, and a spare copy beside it. Release 0.3 wrote records without either. */
 import { readFileSync } from "node:fs";
 import { crc32, systemErrorName, utf8 } from "@lattice/model";
 import { replaceFile } from "./replace-file.ts";

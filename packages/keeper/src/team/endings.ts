@@ -9,7 +9,6 @@ import { fromHex, toHex, type IntentionId, type PubKey } from "@lattice/model";
 import type { KeeperList } from "@lattice/node/internal/keeper";
 import { weaver } from "@lattice/proto";
 
-/** Release 0.5 takes it for the removal of a member that the team does not have, which does no harm. */
 export interface Ending {
   readonly ended: "store" | "keeper";
   /** The genesis hash of the store, or the identity of the keeper, in hex. */

@@ -52,7 +52,6 @@ export interface TeamOptions {
   readonly signer: Signer;
   readonly clock: Clock;
   readonly random: Random;
-  readonly version?: string | undefined;
   /** See `NodeOptions`. */
   readonly relayQuotaBytes?: number | undefined;
   readonly log?: Log | undefined;
@@ -269,17 +268,7 @@ export class Team {
   }
 
   async #start(): Promise<void> {
-    const {
-      disk,
-      signer,
-      clock,
-      random,
-      version,
-      relayQuotaBytes,
-      onDamage,
-      pacer,
-      log: shared,
-    } = this.#options;
+    const { disk, signer, clock, random, relayQuotaBytes, onDamage, pacer, log: shared } = this.#options;
     const log: Log | undefined =
       shared && ((level, text, fields) => shared(level, text, { team: this.#id, ...fields }));
     const opened = disk.open(this.#id, ({ message }) => onDamage(message));
@@ -287,7 +276,7 @@ export class Team {
     this.#healing = new Healing(this.#id, { ...this.#options, log, removeSetAside });
     try {
       this.#node = await Node.start({
-        ...{ inventory, placeOf, signer, clock, random, version, relayQuotaBytes, log },
+        ...{ inventory, placeOf, signer, clock, random, relayQuotaBytes, log },
         transport: this.#transport,
         types: [],
         keeping: {

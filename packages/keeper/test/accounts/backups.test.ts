@@ -138,7 +138,7 @@ describe("a keeper that has lost the account and its team, and does not know tha
     await old.stop();
     await loseDiary();
     const warnings = await joinImported(next, phrase);
-    expect(warnings).toEqual([expect.stringMatching(/^no member has let this node in/)]);
+    expect(warnings).toEqual([expect.stringMatching(/^the phrase has made this node a member/)]);
   });
 
   it("is named as a cause if the device cannot check the phrase", async () => {

@@ -46,7 +46,7 @@ it("is not saved while a write or a new team has not reached a keeper", async ()
   await using mesh = new Mesh();
   const { laptop } = await founder(mesh);
   mesh.cut(laptop, mesh.keeper());
-  await dataOf(laptop, "flat").call("put", { key: Uint8Array.of(1), value: Uint8Array.of(1) });
+  await dataOf(laptop, "flat").state!.call("put", { key: Uint8Array.of(1), value: Uint8Array.of(1) });
   expect(await accountOf(laptop)).toMatchObject({ saved: false, teams: [{ saved: false }] });
   mesh.heal(laptop, mesh.keeper());
   await mesh.until(async () => (await accountOf(laptop)).saved, 120_000);

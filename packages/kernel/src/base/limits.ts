@@ -54,8 +54,6 @@ export const REBUILD_RETRY_MS = 5_000;
 /** Calls of a pipeline that share one flush, and how long they may run before other work gets a turn. */
 export const PIPELINE_STEP_COUNT = 128;
 export const PIPELINE_STEP_MS = 10;
-/** How far raises of the schema or level are dated ahead. Most writes reach the others within this time. */
-export const RAISE_AHEAD_MS = 5_000;
 /** Records at the end of the log that are checked whenever the store is opened. */
 export const TAIL_CHECK_COUNT = 16;
 /** The largest group that this node covers with one signature. A group is always sent whole (weaver.md §6). */

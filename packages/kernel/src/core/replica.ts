@@ -48,7 +48,6 @@ import { Projection, type Projected } from "../state/projection.ts";
 import type { Replaced } from "../log/replace-in-log.ts";
 import type { Tip } from "../base/tips.ts";
 import { Withheld, type Redating } from "../unsent/withheld.ts";
-import { ReplicaOf02 } from "../compat/replica-of-0-2.ts";
 import { Gate, type Action } from "../gate/gate.ts";
 import { withCitations } from "../log/citations.ts";
 import { asksSeen, cite } from "./cite.ts";
@@ -77,7 +76,7 @@ export interface Outcome {
 }
 
 /** The synchronous core of a `Store`. */
-export class Replica extends ReplicaOf02 {
+export class Replica {
   readonly #options: ReplicaOptions;
   readonly log: WitnessLog;
   readonly floating: FloatingBuffer;
@@ -96,7 +95,6 @@ export class Replica extends ReplicaOf02 {
 
   /** Requires a log with at least a genesis. */
   constructor(options: ReplicaOptions) {
-    super();
     this.#options = options;
     this.log = new WitnessLog(options.log);
     if (this.log.head.wseq === 0) throw corrupt("meta", HEAD_KEY, "no log head");

@@ -33,17 +33,18 @@ import type { Offered } from "../ingest/ingest-context.ts";
 import { WitnessLog } from "../log/log.ts";
 import { lostLog } from "../log/lost-log.ts";
 import { putUnoffered } from "../log/offered-log.ts";
-import { wasSentSince } from "../compat/sent-since.ts";
+import { wasSentSince } from "../log/sent-since.ts";
 import { noteOpening, readOpening } from "../log/opening-note.ts";
 import type { StorePlace } from "../base/place.ts";
 import { MissingType } from "../state/missing-type.ts";
 import { Projection } from "../state/projection.ts";
 import { corrupt } from "../log/records.ts";
+import { isBuiltIn, raiseToNewest } from "./raise-to-newest.ts";
 import { Store } from "./store.ts";
 import { stateTables } from "../base/tables.ts";
 
 const FORMAT = "1";
-/** Marks the placeholder of a log that a node has taken. */
+/** Marks the placeholder of a log that a node of release 0.6 has moved. */
 const HANDED_OVER = "node";
 const FORMAT_KEY = utf8("format");
 const INSTANCE_KEY = utf8("instance");
@@ -101,9 +102,11 @@ export async function openStoreAt<Client>(options: OpenStoreAtOptions<Client>): 
     queueMicrotask(() => store?.fail(error));
   };
   try {
+    const isNew = isEmpty(log) && options.genesis === undefined;
     if (isEmpty(log)) {
       if (mustExist) throw notThere(place, "is empty");
-      begin(log, options.genesis ?? createGenesis({ type, signer, hlc, random }), random);
+      const schema = isBuiltIn(type) ? type.schema : undefined;
+      begin(log, options.genesis ?? createGenesis({ type, schema, signer, hlc, random }), random);
     }
     if (formatOf(log) === HANDED_OVER) throw belongsToNode(place.name);
     checkFormat(log);
@@ -148,6 +151,8 @@ export async function openStoreAt<Client>(options: OpenStoreAtOptions<Client>): 
       onStateClosed,
     });
     await store.catchUp({ inBackground: options.rebuildsInBackground === true });
+    // Only a new store is raised: an existing one may be an old copy, whose chain a write would fork.
+    if (isNew) await raiseToNewest(store);
     return store;
   } catch (error) {
     // The first error is the one that explains the failure.
@@ -205,11 +210,6 @@ export function hasStore(log: Storage): boolean {
   if (isEmpty(log) || formatOf(log) === HANDED_OVER) return false;
   checkFormat(log);
   return true;
-}
-
-/** Makes an empty log a placeholder, which earlier releases refuse too. */
-export function markHandedOver(log: Storage): void {
-  log.transaction((table) => table("meta").put(FORMAT_KEY, utf8(HANDED_OVER)));
 }
 
 export function belongsToNode(path: string): LatticeError {

@@ -2,6 +2,7 @@
 import {
   assert,
   bytesKey,
+  checkArguments,
   equalBytes,
   hlcFromMs,
   hlcToMs,
@@ -20,14 +21,7 @@ import {
 } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { Submitted } from "@lattice/store";
-import {
-  CUT_TIPS_MAX,
-  describeVoid,
-  NONCE_BYTES,
-  REVOCATION_LEVEL,
-  Role,
-  roleName,
-} from "@lattice/systemstore";
+import { CUT_TIPS_MAX, describeVoid, NONCE_BYTES, Role, roleName, STORE_LEVEL } from "@lattice/systemstore";
 import type { Sealable } from "../base/cipher.ts";
 import type { Tip } from "../base/tips.ts";
 import { parseRole, type RoleName } from "../embed/admit.ts";
@@ -38,13 +32,20 @@ import type { Store } from "./store.ts";
 
 /**
  * Removes an author from a root store, or lowers its role to `role`. Its writes that this copy has keep their effect, and no
- * others get one. Resolves when this is on disk. Throws `permission-denied` unless this store's author outranks it.
+ * others get one. The same holds for the devices and the phrase that it has added through a node.
+ * Resolves when this is on disk. Throws `permission-denied` unless this store's author outranks it.
  */
 export async function revoke(
   store: Store,
   author: PubKey | string,
-  { role }: { readonly role?: RoleName } = {},
+  options: { readonly role?: RoleName } = {},
 ): Promise<void> {
+  checkArguments(
+    "revoke",
+    [store, author, options],
+    ["the store: object", "the author: any?", { role: "string?" }],
+  );
+  const { role } = options;
   const member = idBytes("the author", author, PUBKEY_BYTES) as PubKey;
   const left = role === undefined ? Role.UNSPECIFIED : parseRole(role);
   if (store.parent !== undefined)
@@ -54,9 +55,30 @@ export async function revoke(
     );
   if (store.system.standingOf(member) === undefined)
     throw new LatticeError("not-found", "the author is not a member of the store");
-  assertOutranks(store, member);
-  if (store.system.levelNow() < REVOCATION_LEVEL) await store.raise({ level: REVOCATION_LEVEL });
-  await writeRevocation(store, { member, role: left, nonce: systemRandom.bytes(NONCE_BYTES), children: [] });
+  const keys = [
+    member,
+    ...otherKeysOf(store, member).filter((key) => store.roster.changeTo(key, left) === "lower"),
+  ];
+  for (const key of keys) assertOutranks(store, key);
+  // One flush writes all of it, so a crash leaves the author none of its keys.
+  await Promise.all([
+    store.system.levelNow() < STORE_LEVEL && store.raise({ level: STORE_LEVEL }),
+    ...keys.map((key) =>
+      writeRevocation(store, {
+        member: key,
+        role: left,
+        nonce: systemRandom.bytes(NONCE_BYTES),
+        children: [],
+        ...(store.system.isTicket(key) && { isClosing: true }),
+      }),
+    ),
+  ]);
+}
+
+/** Any member can add keys to its own person, with which it would outlast its removal. */
+function otherKeysOf({ system, roster }: Store, member: PubKey): PubKey[] {
+  if (equalBytes(system.personOf(member), roster.person)) return [];
+  return system.keysOf(member).filter((key) => !equalBytes(key, member));
 }
 
 /** Throws `permission-denied` unless this node may take a role from the member. `remedy` says who could. */

@@ -437,7 +437,7 @@ export class State<Client = unknown> {
   #bind(): Methods<Client> {
     const bound: Record<string, unknown> = {};
     for (const [name, method] of this.#options.type.methods) {
-      bound[name] = checkingRequests<CallOptions>(method.info, (request, options) =>
+      bound[name] = checkingRequests(method.info, (request, options) =>
         method.kind === "stream" ? this.subscribe(name, request, options) : this.call(name, request, options),
       );
     }

@@ -10,6 +10,7 @@
  */
 import {
   Broadcast,
+  checkCalls,
   LatticeError,
   signConnection,
   type Hash,
@@ -26,7 +27,6 @@ import { MissingType } from "../state/missing-type.ts";
 import { Announcer, type StoreListener } from "./announcer.ts";
 import { CatchUp } from "./catch-up.ts";
 import { DiskHealth } from "./disk-health.ts";
-import { StoreOf02 } from "../compat/store-of-0-2.ts";
 import { History } from "../history/history.ts";
 import { GroupCommit } from "./group-commit.ts";
 import type { Offered } from "../ingest/ingest-context.ts";
@@ -56,7 +56,7 @@ export interface StoreOptions<Client> extends ReplicaOptions {
 }
 
 /** An open store. Use `openStore` to get one. */
-export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposable {
+export class Store<Client = unknown> implements AsyncDisposable {
   readonly #options: StoreOptions<Client>;
   readonly #replica: Replica;
   readonly #changes = new Broadcast<Change<unknown> | Gap>({
@@ -85,7 +85,6 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
   readonly presence: PresenceBoard;
 
   constructor(options: StoreOptions<Client>) {
-    super();
     const replica = new Replica(options);
     const changes = this.#changes;
     const guard = <T>(body: () => T): T => this.#guard(body);
@@ -347,6 +346,10 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
     this.state?.parts.caches.stop();
   }
 
+  static {
+    checkCalls("", this.prototype, { rejecting: { close: [] }, throwing: {} });
+  }
+
   /** Waits for all writes to reach the disk, then closes the store. Can be called twice. */
   close(): Promise<void> {
     this.#closed ??= this.#close();
@@ -355,6 +358,11 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  /** Throws if the log is no longer the one at its path, so that nothing is written beside it either. */
+  assertInPlace(): void {
+    this.#options.log.assertInPlace?.();
   }
 
   async #close(): Promise<void> {
@@ -400,7 +408,8 @@ export class Store<Client = unknown> extends StoreOf02 implements AsyncDisposabl
       return body();
     } catch (error) {
       const wrapped = LatticeError.from(error);
-      if (wrapped.code === "internal" || wrapped.code === "corrupt") this.fail(wrapped);
+      const isReplaced = wrapped.details["cause"] === "replaced";
+      if (wrapped.code === "internal" || wrapped.code === "corrupt" || isReplaced) this.fail(wrapped);
       throw wrapped;
     }
   }

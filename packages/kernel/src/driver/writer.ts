@@ -1,9 +1,8 @@
 /** Turns the ops of this node into durable intentions. Each call resolves when its write is on disk. Driver. */
-import { hlcFromMs, type Clock, type HybridClock, type IntentionId } from "@lattice/model";
+import type { IntentionId } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { Submitted } from "@lattice/store";
 import type { Sealable } from "../base/cipher.ts";
-import { RAISE_AHEAD_MS } from "../base/limits.ts";
 import type { Replica } from "../core/replica.ts";
 import { agreementOps, assertMayUseSchema, type Agreement } from "../state/agreement.ts";
 import { encodePayload, sealPayload } from "../state/payload.ts";
@@ -13,8 +12,6 @@ interface WriterOptions {
   readonly replica: Replica;
   readonly commits: GroupCommit;
   readonly type: Sealable;
-  readonly hlc: HybridClock;
-  readonly clock: Clock;
   readonly guard: <T>(body: () => T) => T;
 }
 
@@ -39,6 +36,7 @@ export class Writer {
     notice?: Uint8Array,
   ): Promise<Submitted> {
     const { type, replica } = this.#options;
+    if (notice === undefined) replica.gate.assert("add-data");
     // Older code would show the right data in its own layout, but take the other digests for damage. So it must pause.
     const schemaMin = type.layoutOf === undefined ? 1 : (replica.system.raises()[0]?.schema ?? 1);
     const schema = Math.max(type.schemaOf?.(payload) ?? type.schema, Math.min(schemaMin, type.schema));
@@ -58,18 +56,10 @@ export class Writer {
     return submitted;
   }
 
-  /**
-   * The raise is dated slightly ahead, so that it sorts after concurrent writes of others. Otherwise release 0.1 would
-   * rebuild its state. A new store has no such writes, nor has one with a single member.
-   */
   async raise(agreement: Agreement): Promise<void> {
-    const { hlc, clock, replica, type } = this.#options;
+    const { type } = this.#options;
     const keying = this.#needsFence(agreement) ? type.cipher?.whenReady() : undefined;
     if (keying !== undefined) return await keying.then(() => this.raise(agreement));
-    // That release has no type with several layouts.
-    const mayMeetIt = agreement.level !== undefined || type.layoutOf === undefined;
-    if (mayMeetIt && replica.log.head.wseq > 1 && !replica.roster.isSoleAdmin)
-      hlc.witness(hlcFromMs(clock.now() + RAISE_AHEAD_MS));
     const ops = agreementOps(agreement);
     if (this.#needsFence(agreement)) ops.push(this.#fence(agreement.schema!));
     await Promise.all(ops.map((op) => this.write({ op })));

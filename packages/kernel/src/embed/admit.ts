@@ -1,5 +1,5 @@
 /** Makes the author of another copy a member of a store, without an invite. It may have been removed before. */
-import { idBytes, LatticeError, PUBKEY_BYTES, type PubKey } from "@lattice/model";
+import { checkArguments, idBytes, LatticeError, PUBKEY_BYTES, type PubKey } from "@lattice/model";
 import { describeVoid, roleFromName, type Role } from "@lattice/systemstore";
 import { assertAdmin } from "../driver/assert-admin.ts";
 import type { Store } from "../driver/store.ts";
@@ -14,8 +14,14 @@ export type RoleName = "reader" | "writer" | "admin" | "owner";
 export async function admit(
   store: Store,
   author: PubKey | string,
-  { role = "writer" }: { readonly role?: RoleName } = {},
+  options: { readonly role?: RoleName } = {},
 ): Promise<void> {
+  checkArguments(
+    "admit",
+    [store, author, options],
+    ["the store: object", "the author: any?", { role: "string?" }],
+  );
+  const { role = "writer" } = options;
   const member = idBytes("the author", author, PUBKEY_BYTES) as PubKey;
   const wanted = parseRole(role);
   if (store.parent !== undefined)

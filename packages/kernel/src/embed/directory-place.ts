@@ -49,6 +49,8 @@ export interface DirectoryPlaceOptions {
   readonly backup?: string | undefined;
   /** Instead of `backup`: copies its log to this path, if it can. */
   readonly fetchBackup?: ((path: string) => Promise<void>) | undefined;
+  /** The database of a node that lists the store. If that is deleted or replaced, the log takes no more writes. */
+  readonly listedIn?: string;
   /** Called if a state is replaced at opening because it is damaged. */
   readonly onRepair?: (text: string) => void;
 }
@@ -57,7 +59,7 @@ export interface DirectoryPlaceOptions {
 export function directoryPlace(
   directory: string,
   random: Random = systemRandom,
-  { onFlush, onLogDamage, onRepair, backup, fetchBackup }: DirectoryPlaceOptions = {},
+  { onFlush, onLogDamage, onRepair, backup, fetchBackup, listedIn }: DirectoryPlaceOptions = {},
 ): StorePlace {
   const paths = storePaths(directory);
   const fresh = `${paths.log}.new.db`;
@@ -74,6 +76,7 @@ export function directoryPlace(
       isMovedAfterClose,
       ...WHEN_IDLE,
       ...(onFlush && { onFlush }),
+      ...(listedIn !== undefined && { listedIn }),
       ...(onLogDamage && { checksums: true, onDamage: onLogDamage }),
     });
   };

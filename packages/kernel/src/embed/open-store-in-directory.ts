@@ -1,9 +1,12 @@
 /** Opens a store that has a directory of its own. Driver. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { checkOptions, equalBytes, LatticeError, type Signer } from "@lattice/model";
-import { directoryError, makeDirectory } from "@lattice/storage";
+import { checkOptions, equalBytes, LatticeError, type Random, type Signer } from "@lattice/model";
+import { directoryError, ignoreIfEmpty, makeDirectory, refuseOthersDirectory } from "@lattice/storage";
+import type { StorePlace } from "../base/place.ts";
+import type { Offered } from "../ingest/ingest-context.ts";
 import { directoryPlace } from "./directory-place.ts";
+import { assertNoUnfinishedCopy, finishCopy, markUnfinishedCopy } from "./unfinished-copy.ts";
 import { loadIdentity } from "./identity.ts";
 import {
   assertStoreType,
@@ -28,7 +31,8 @@ export interface OpenStoreOptions<Client> extends Omit<OpenStoreAtOptions<Client
 
 /**
  * Opens the store in a directory, or creates one if the directory is empty. Throws as `openStoreAt` does, and
- * `failed-precondition` if the directory is unusable, belongs to a node, or has another store than `copyOf`.
+ * `failed-precondition` if the directory is unusable, belongs to another kind of program, has an unfinished copy, or has another
+ * store than `copyOf`.
  *
  * @example
  * ```ts
@@ -40,12 +44,24 @@ export interface OpenStoreOptions<Client> extends Omit<OpenStoreAtOptions<Client
  * ```
  */
 export async function openStore<Client>(options: OpenStoreOptions<Client>): Promise<Store<Client>> {
-  checkOptions("openStore", options, { directory: "string", copyOf: "object?" });
+  checkOptions<OpenStoreOptions<unknown>>("openStore", options, {
+    directory: "string",
+    type: "any?",
+    signer: "object?",
+    copyOf: "object?",
+    clock: "object?",
+    random: "object?",
+    hlc: "object?",
+    othersNow: "function?",
+    roles: "object?",
+    genesis: "object?",
+    rebuildsInBackground: "boolean?",
+    genesisHash: "string|object?",
+  });
   assertStoreType(options.type);
   const { directory, copyOf, random } = options;
-  const place = directoryPlace(directory, random);
-  // A new log would have the identity of the node, which may have a copy of the same store.
-  if (existsSync(join(directory, "meta.db")) && !place.exists()) throw belongsToNode(directory);
+  assertNoUnfinishedCopy(directory);
+  const place = placeIn(directory, random);
   const signer = signerIn(directory, options.signer);
   if (copyOf === undefined) return openStoreAt({ ...options, signer, place });
   const { intention, signature } = copyOf.log.at(1);
@@ -63,11 +79,49 @@ export async function openStore<Client>(options: OpenStoreOptions<Client>): Prom
   );
 }
 
-/** Creates the directory if it does not exist. */
+/** A copy that its caller fills from a peer. */
+export interface PendingCopy<Client> {
+  readonly signer: Signer;
+  /** Opens what the directory has, or begins with this genesis. */
+  open(genesis: Offered): Promise<Store<Client>>;
+  /** Must be called when the whole copy is on disk. */
+  finish(): void;
+}
+
+/** Begins or continues a copy. Unless the directory has a whole store already, nothing else opens it until `finish`. */
+export function beginCopy<Client>(
+  options: Pick<OpenStoreOptions<Client>, "directory" | "type" | "signer">,
+): PendingCopy<Client> {
+  const { directory, type } = options;
+  assertStoreType(type);
+  const place = placeIn(directory);
+  const signer = signerIn(directory, options.signer);
+  if (!place.exists()) inDirectory(directory, () => markUnfinishedCopy(directory));
+  return {
+    signer,
+    open: (genesis) => openStoreAt({ type, signer, place, genesis }),
+    finish: () => inDirectory(directory, () => finishCopy(directory)),
+  };
+}
+
+function placeIn(directory: string, random?: Random): StorePlace {
+  const place = directoryPlace(directory, random);
+  // A new log would have the identity of the node, which may have a copy of the same store.
+  if (existsSync(join(directory, "meta.db")) && !place.exists()) throw belongsToNode(directory);
+  refuseOthersDirectory(directory, { owner: "a program's store", mayShareWith: "a node" });
+  return place;
+}
+
 function signerIn(directory: string, signer: Signer | undefined): Signer {
+  return inDirectory(directory, () => signer ?? loadIdentity(join(directory, "identity.key")));
+}
+
+/** Creates the directory if it does not exist. */
+function inDirectory<T>(directory: string, use: () => T): T {
   try {
     makeDirectory(directory);
-    return signer ?? loadIdentity(join(directory, "identity.key"));
+    ignoreIfEmpty(directory);
+    return use();
   } catch (error) {
     throw directoryError(error, {
       directory,

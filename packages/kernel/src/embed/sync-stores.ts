@@ -1,5 +1,5 @@
 /** Syncs two copies of a store that are open in the same program. `@lattice/stream` does this over a network. */
-import { equalBytes, kindOf, LatticeError } from "@lattice/model";
+import { checkArguments, equalBytes, kindOf, LatticeError } from "@lattice/model";
 import { toBatches } from "../log/outgoing.ts";
 import type { Store } from "../driver/store.ts";
 import { clockError } from "./wrong-clock.ts";
@@ -8,7 +8,8 @@ import { clockError } from "./wrong-clock.ts";
  * Gives each copy everything that only the other one has, and resolves when both have it on disk. Throws
  * `failed-precondition` if they are not copies of one store, or if a wrong clock has kept writes back.
  */
-export async function syncStores(a: Store, b: Store): Promise<void> {
+export async function syncStores(a: Store, b: Store, ...surplus: []): Promise<void> {
+  checkArguments("syncStores", surplus, []);
   assertCopies(a, b);
   const sessions: Store[] = [];
   try {

@@ -10,7 +10,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
-import type { Block, BlockOf } from "./block.ts";
+import { MORE_STACK, type Block, type BlockOf } from "./block.ts";
 
 const CODES: Record<Block["kind"], ErrorCode> = {
   archived: "failed-precondition",
@@ -19,8 +19,10 @@ const CODES: Record<Block["kind"], ErrorCode> = {
   returning: "unavailable",
   "not-writer": "permission-denied",
   leaving: "permission-denied",
+  "has-data-child": "failed-precondition",
   "missing-own-writes": "unavailable",
   restored: "unavailable",
+  importing: "unavailable",
   "disk-full": "disk-full",
   locked: "unavailable",
 };
@@ -44,8 +46,10 @@ export function blockReason(block: Block | undefined): Reason {
     case "archived":
       return describeArchived(block);
     case "needs-update": {
-      const [software, version] = block.type === undefined ? ["Lattice", "level"] : [block.type, "schema"];
-      return `the store needs a newer ${software} (${version} ${block.needed}, this node has ${block.supported}): update this node`;
+      if (block.needed === MORE_STACK)
+        return `${block.type} runs out of stack on a write: use loops instead of recursion in its schema and its apply, or run it with a larger stack`;
+      if (block.type === undefined) return "the store needs a newer Lattice: update this node";
+      return `the store needs a newer ${block.type} (schema ${block.needed}, this node has ${block.supported}): update this node`;
     }
     case "rebuilding":
       return `the state of the store is being rebuilt, ${block.projectedCount} of ${block.intentionCount} writes so far: try again soon`;
@@ -55,12 +59,16 @@ export function blockReason(block: Block | undefined): Reason {
       return describeNotWriter(block);
     case "leaving":
       return "this node is leaving the store, so it takes no new writes";
+    case "has-data-child":
+      return `the team keeps its data in the child store "${block.child}": write to that child`;
     case "missing-own-writes":
       return block.cause === "rebuild"
         ? reason`this node may lack writes of its own since its log was rebuilt: sync with a member, ${orFork()}`
         : "this node is missing some of its own recent writes, perhaps after a restored backup; it is fetching them: try again soon";
     case "restored":
       return "this node may lack its own writes after a restore: let it sync";
+    case "importing":
+      return "this node has only a part of the store, because its import has not finished: if it was interrupted, repeat the import";
     case "locked":
       return block.authors.length === 0
         ? "this node lacks the keys of the store: join again, or wait until a member is online"

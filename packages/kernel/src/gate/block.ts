@@ -1,6 +1,9 @@
 /** The reasons why a store refuses an action. They are plain data; `Gate` says which one stops what. */
 import type { PubKey } from "@lattice/model";
 
+/** Stands for the schema of a write that this thread cannot apply. No schema is that high, so each change of members tries the write again. */
+export const MORE_STACK: number = Infinity;
+
 export type Block = (
   | Archived
   | NeedsUpdate
@@ -8,8 +11,10 @@ export type Block = (
   | Returning
   | NotWriter
   | { readonly kind: "leaving" }
+  | HasDataChild
   | MissingOwnWrites
   | Restored
+  | Importing
   | DiskFull
   | Locked
 ) & {
@@ -38,6 +43,7 @@ interface NeedsUpdate {
   readonly kind: "needs-update";
   /** The store type whose schema is too old; undefined if it is the level of Lattice itself. */
   readonly type: string | undefined;
+  /** `MORE_STACK` if the next write has overflowed the stack of this thread. */
   readonly needed: number;
   readonly supported: number;
 }
@@ -72,6 +78,13 @@ type NotWriter = { readonly kind: "not-writer" } & (
   | { readonly cause: "clock-behind" | "admission-ahead"; readonly offsetMs: number }
 );
 
+/** The store is the root of a team that keeps its data in a child store. */
+interface HasDataChild {
+  readonly kind: "has-data-child";
+  /** The name of that child. */
+  readonly child: string;
+}
+
 /** Part of this node's own chain is elsewhere, so a write would fork it. See `OwnChain`. */
 interface MissingOwnWrites {
   readonly kind: "missing-own-writes";
@@ -81,6 +94,11 @@ interface MissingOwnWrites {
 /** The store may come from a backup, and nothing shows yet that this node's own chain is complete. */
 interface Restored {
   readonly kind: "restored";
+}
+
+/** An import has brought only a part of its file so far. It may still run, or was interrupted. */
+interface Importing {
+  readonly kind: "importing";
 }
 
 /** This node lacks the keys of some writes in an encrypted store, so the state does not show them. */

@@ -2,8 +2,9 @@
  * Decides whether a store may be used now. Core.
  *
  * Each kind of block has one source: a function that returns the block while it applies. The kernel sets the sources for what
- * a store knows itself, and a node adds `archived`, `returning`, `restored`, `leaving` and `locked`. The gate keeps no state, so it cannot be out of
- * date, and it asks only the sources that matter for an action. No block stops sync.
+ * a store knows itself, and a node adds `archived`, `returning`, `restored`, `importing`, `leaving`, `has-data-child` and
+ * `locked`. The gate keeps no state, so it cannot be out of date, and it asks only the sources that matter for an action.
+ * No block stops sync.
  */
 import type { Block, BlockOf } from "./block.ts";
 import { blockError } from "./block-error.ts";
@@ -15,16 +16,18 @@ import { blockError } from "./block-error.ts";
 const STOPPED_BY = {
   /** Invites, admits, creates a child store, or moves the content of a file. */
   use: ["archived"],
-  read: ["archived", "needs-update", "rebuilding"],
+  read: ["archived", "importing", "needs-update", "rebuilding"],
   /** Accepts the state from before the write that needs newer software. */
-  "stale-read": ["archived", "rebuilding"],
-  write: ["returning", "not-writer", "leaving", "missing-own-writes"],
+  "stale-read": ["archived", "importing", "rebuilding"],
+  write: ["importing", "returning", "not-writer", "leaving", "missing-own-writes"],
+  /** Adds data or a file, which is also a `write`. A notice, or the empty write of an upgrade, is only a `write`. */
+  "add-data": ["has-data-child"],
   /** A node that leaves must still write its step down. */
-  "system-write": ["returning", "not-writer", "missing-own-writes"],
+  "system-write": ["importing", "returning", "not-writer", "missing-own-writes"],
   /** A system write about the node's own person, for which a reader's role is enough. */
-  "device-write": ["returning", "missing-own-writes"],
+  "device-write": ["importing", "returning", "missing-own-writes"],
   /** A system write that no user has asked for. Its writer checks this first, and tries again later. */
-  "automatic-write": ["returning", "not-writer", "missing-own-writes", "restored"],
+  "automatic-write": ["importing", "returning", "not-writer", "missing-own-writes", "restored"],
 } as const satisfies Record<string, readonly Block["kind"][]>;
 
 export type Action = keyof typeof STOPPED_BY;
@@ -58,8 +61,10 @@ export class Gate {
     return this.#sources.get(kind)?.() as BlockOf<Kind> | undefined;
   }
 
-  /** Returns all blocks that apply now. */
+  /** Returns all blocks that apply now, except `has-data-child`: that is the normal state of a team's root. */
   blocks(): Block[] {
-    return [...this.#sources.values()].flatMap((source) => source() ?? []);
+    return [...this.#sources].flatMap(([kind, source]) =>
+      kind === "has-data-child" ? [] : (source() ?? []),
+    );
   }
 }

@@ -129,21 +129,18 @@ export class LocalHistory {
   }
 
   /**
-   * Yields the writes in the order of their arrival, or in reverse. Each comes with the cursor that continues after it, which is
-   * empty at the end. An empty cursor also starts the list.
+   * Yields the writes in the order of their arrival, or in reverse. Each comes with the cursor that starts a list at it.
+   * An empty cursor starts at the first one.
    */
   *list(
     cursor: Uint8Array,
     { reverse }: { reverse: boolean },
-  ): Iterable<HistoryRecord & { next: Uint8Array }> {
+  ): Generator<HistoryRecord & { cursor: Uint8Array }, undefined> {
     const log = this.#log;
     const from = cursor.length > 0 ? positionOf(cursor) : reverse ? Infinity : 1;
     const isHere = (wseq: number): boolean => wseq >= 1 && wseq <= log.head.wseq;
-    for (let wseq = reverse ? Math.min(from, log.head.wseq) : from; isHere(wseq);) {
-      const record = toRecord(log.at(wseq));
-      wseq += reverse ? -1 : 1;
-      yield { ...record, next: isHere(wseq) ? u64be(wseq) : new Uint8Array(0) };
-    }
+    for (let wseq = reverse ? Math.min(from, log.head.wseq) : from; isHere(wseq); wseq += reverse ? -1 : 1)
+      yield { ...toRecord(log.at(wseq)), cursor: u64be(wseq) };
   }
 
   /** Names the writes that are on disk now. It is valid only for this copy of the log, and until one of them is redated. */

@@ -1,7 +1,8 @@
 /** Decodes the ops of an intention. Returns undefined if they are invalid. */
-import type { Intention } from "@lattice/model";
+import { isStackOverflow, type Intention } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import { BinaryReader, type BinaryReadOptions, type IMessageType, type WireType } from "@protobuf-ts/runtime";
+import { isTooDeep } from "./is-too-deep.ts";
 
 /** The defaults of protobuf-ts, which would create a decoder for each message. That takes longer than the rest. */
 const DECODER = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
@@ -17,7 +18,7 @@ export function decodeOps(intention: Intention): weaver.Ops | undefined {
   return decodeMessage(weaver.Ops, intention.ops);
 }
 
-/** Undefined if the bytes are malformed. */
+/** Undefined if the bytes are malformed or too deep. Throws if the stack is full. */
 export function decodeMessage<T extends object>(
   type: IMessageType<T>,
   bytes: Uint8Array,
@@ -25,8 +26,10 @@ export function decodeMessage<T extends object>(
 ): T | undefined {
   const options = unknownFields === "keep" ? READING : { ...READING, readUnknownField: false };
   try {
+    if (isTooDeep(type, bytes, options.readerFactory)) return undefined;
     return type.internalBinaryRead(options.readerFactory(bytes), bytes.length, options);
-  } catch {
+  } catch (error) {
+    if (isStackOverflow(error)) throw error;
     return undefined;
   }
 }

@@ -26,6 +26,7 @@
 import {
   say,
   equalBytes,
+  isStackOverflow,
   LatticeError,
   storeIdOf,
   type Hash,
@@ -81,7 +82,7 @@ import {
 import { MissingType } from "./missing-type.ts";
 import { PoisonReason } from "./poison-reasons.ts";
 import { blockReason } from "../gate/block-error.ts";
-import type { BlockOf } from "../gate/block.ts";
+import { MORE_STACK, type BlockOf } from "../gate/block.ts";
 
 /** The changes made by one step of the projection. */
 export interface Projected {
@@ -180,7 +181,7 @@ export class Projection {
     return layoutUnder(this.system.raises(), { type: this.#type, log: this.#log });
   }
 
-  /** The schema or level of the next write, if this program is too old for it. The store type's part then waits. */
+  /** The schema or level of the next write, if this program is too old for it, or `MORE_STACK`. The store type's part then waits. */
   get missingSchema(): number | undefined {
     return this.#missingSchema;
   }
@@ -190,7 +191,7 @@ export class Projection {
     const needed = this.#missingSchema;
     // No update would help a node that lacks the type.
     if (needed === undefined || this.#type instanceof MissingType) return undefined;
-    return isLevel(needed)
+    return needed !== MORE_STACK && isLevel(needed)
       ? { kind: "needs-update", type: undefined, needed: needed - LEVEL_BASE, supported: STORE_LEVEL }
       : { kind: "needs-update", type: this.#type.type, needed, supported: this.#type.schema };
   }
@@ -330,6 +331,18 @@ export class Projection {
    * type's part waits, because permissions must not depend on the version of this program.
    */
   advance(limit = PROJECT_COUNT_MAX, budget: StepBudget = new StepBudget(Infinity)): Projected {
+    try {
+      return this.#advance(limit, budget);
+    } catch (error) {
+      if (!isStackOverflow(error) || limit === 0 || this.#missingSchema !== undefined) throw error;
+      // Another node may have the stack for this write, so this one gives no verdict. It finds the write, and waits before it.
+      const half = Math.floor(Math.min(limit, this.#endWseq - this.cursor.wseq) / 2);
+      if (half === 0) this.#missingSchema = MORE_STACK;
+      return this.advance(half, new StepBudget(this.#stepBytes));
+    }
+  }
+
+  #advance(limit: number, budget: StepBudget): Projected {
     if (!this.isBehind) return this.#outcome(NOTHING);
     if (limit > 0 && (this.#removeOldRows() || this.#loadPart() || this.#metadata.fillIndexes()))
       return this.#outcome(NOTHING);

@@ -2,10 +2,19 @@
  * Hands writes to the store type within one transaction, and records those that have no effect. Core.
  *
  * A store type may throw at any point of `apply`. Its changes for that write are then undone, and the write becomes poison,
- * which happens alike on every node. A failure of the disk must not do that, because it hits only this node, so it ends the
- * whole transaction. A write whose author's role changes later is undone and applied again, if the type has an `undo`.
+ * which happens alike on every node. A failure of the disk or a full stack must not do that, because it hits only this node,
+ * so it ends the whole transaction. A write whose author's role changes later is undone and applied again, if the type has
+ * an `undo`.
  */
-import { assert, ID_BYTES, LatticeError, sha256, utf8, type IntentionId } from "@lattice/model";
+import {
+  assert,
+  ID_BYTES,
+  isStackOverflow,
+  LatticeError,
+  sha256,
+  utf8,
+  type IntentionId,
+} from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import type { Table } from "@lattice/storage";
 import { Refusal, type AppliedOp, type AuthorRole, type Seeing } from "@lattice/store";
@@ -71,6 +80,7 @@ export class WriteApplier {
       // Not a spread: the maximum number of arguments differs between machines.
       for (const event of events) this.events.push(event);
     } catch (error) {
+      if (isStackOverflow(error)) throw error;
       tx.undo();
       if (this.#isDamage(error)) throw error;
       return this.poison(

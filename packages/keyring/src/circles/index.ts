@@ -1,3 +1,2 @@
 export { RootCircles } from "./root-circles.ts";
 export type { SealedCircle } from "./sealed-circle.ts";
-export { sealedNoteIn } from "./circle-note.ts";

@@ -221,10 +221,7 @@ export class RootCircles implements Circles {
     const { self, random, write } = this.#options;
     // Below level 4, the maker of an invite can add a device to its user.
     if (!this.#rootKeys.source.system.hasTickets())
-      throw new LatticeError(
-        "failed-precondition",
-        "circles need store level 4: an admin must upgrade the team",
-      );
+      throw new LatticeError("failed-precondition", "an admin must open this store with the new Lattice");
     // All members have the first key. With a later one, a device could miss a removal and still see the keys after it.
     const key = this.#rootKeys.firstKey();
     if (key === undefined)

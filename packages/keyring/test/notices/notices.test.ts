@@ -7,7 +7,6 @@ import { open, seal } from "../../src/hpke.ts";
 import { signedMessageOf, textCipherOf, wrapInfoOf } from "../../src/notices/bindings.ts";
 import {
   decodeNotice,
-  NOTICE_TEXT_BYTES_MAX,
   noticeIdOf,
   openParcel,
   PARCEL_BYTES_MAX,
@@ -16,6 +15,7 @@ import {
   sealNotice,
   type NoticeText,
 } from "../../src/notices/index.ts";
+import { NOTICE_TEXT_BYTES_MAX } from "../../src/notices/limits.ts";
 import { encrypt } from "../../src/primitives/noble.ts";
 
 const root = sha256(utf8("root"));

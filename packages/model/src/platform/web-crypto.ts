@@ -8,7 +8,7 @@ import { coordinatesOf } from "#ed25519";
 import { bytesKey } from "../bytes.ts";
 import { BoundedCache } from "../collections/bounded-cache.ts";
 import { isIdentityKey, SIGNATURE_BYTES } from "../keys.ts";
-import { readU64le } from "../little-endian.ts";
+import { readU64le } from "./little-endian.ts";
 import { KEY_CACHE_COUNT_MAX } from "../ed25519/limits.ts";
 
 const SIGN_BIT = 1n << 255n;

@@ -164,5 +164,4 @@ export type AdviceKind =
   | "other-web-port"
   | "serve-web-remote"
   | "other-remote-address"
-  | "open-web-link"
-  | "renew-web-link";
+  | "open-web-link";

@@ -62,7 +62,6 @@ export interface ProblemData {
   "keeper-needed": Nothing;
   "already-member": Nothing;
   "member-behind": Nothing;
-  "member-outdated": Nothing;
   "too-many-devices": Nothing;
   "too-many-attempts": Nothing;
   "join-refused": Nothing;

@@ -1,5 +1,5 @@
 /** The text form of ids: of stores, nodes, authors and writes. Runs in browsers. */
-import { kindOf } from "../check-options.ts";
+import { kindOf } from "../check-arguments.ts";
 import { LatticeError } from "../errors.ts";
 
 export const STORE_ID_BYTES = 16;

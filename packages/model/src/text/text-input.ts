@@ -9,18 +9,41 @@ export function decodeText(bytes: Uint8Array): string | undefined {
   return isText(text) ? text : undefined;
 }
 
-/** Decodes text that arrives in parts. Does not fail for other data; check the result with `isText`. */
+/** Decodes text that arrives in parts. Does not fail for other data; see `MarkingDecoder`. */
 export async function* decodeTextParts(parts: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  let decoder: MarkingDecoder | undefined;
   let waiting: Uint8Array = new Uint8Array(0);
   for await (const part of parts) {
     waiting = concatBytes(waiting, part);
     if (decoder === undefined && waiting.length < MARK_BYTES) continue;
-    decoder ??= new TextDecoder(encodingOf(waiting));
+    decoder ??= new MarkingDecoder(encodingOf(waiting));
     yield decoder.decode(waiting, { stream: true });
     waiting = new Uint8Array(0);
   }
-  yield (decoder ?? new TextDecoder()).decode(waiting);
+  yield (decoder ?? new MarkingDecoder("utf-8")).decode(waiting, { stream: false });
+}
+
+/** Decodes invalid bytes as zero characters, which text does not have. U+FFFD stays as long as all bytes are valid. */
+export class MarkingDecoder {
+  readonly #lenient: InstanceType<typeof TextDecoder>;
+  /** Undefined after the first invalid byte. */
+  #strict: InstanceType<typeof TextDecoder> | undefined;
+
+  constructor(encoding: string) {
+    this.#lenient = new TextDecoder(encoding);
+    this.#strict = new TextDecoder(encoding, { fatal: true });
+  }
+
+  decode(bytes: Uint8Array, options: { readonly stream: boolean }): string {
+    const text = this.#lenient.decode(bytes, options);
+    try {
+      this.#strict?.decode(bytes, options);
+    } catch {
+      // The zero characters report it.
+      this.#strict = undefined;
+    }
+    return this.#strict === undefined ? text.replaceAll("\ufffd", "\0") : text;
+  }
 }
 
 /** Whether decoded data was text. Invalid bytes become U+FFFD, and text has no zero characters. */

@@ -25,6 +25,15 @@ export function escapeCode(character: string): string {
 }
 
 /**
+ * Quotes a word for sh, bash, zsh and fish, if necessary. Backslashes stay outside of the quotes, because fish reads
+ * them as escapes inside. zsh expands a word that starts with "=", and fish one that starts with "%".
+ */
+export function shellWord(word: string): string {
+  if (/^(?![=%])[\p{L}\p{N}_@%+:,./=-]+$/u.test(word)) return word;
+  return `'${word.replace(/['\\]/g, "'\\$&'")}'`;
+}
+
+/**
  * Returns a name as an invite may show it: one short line, without characters that are invisible or reorder the text
  * around them. The two joiners stay, because Persian and emoji need them. Undefined if nothing visible is left.
  */

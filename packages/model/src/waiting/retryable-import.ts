@@ -1,3 +1,5 @@
+import { lateImports } from "./late-imports.ts";
+
 /** By address, because a bundler can put the modules of several imports into one file. */
 const failedCounts = new Map<string, number>();
 
@@ -21,11 +23,13 @@ export function retryableImport<Module>(load: () => Promise<Module>): () => Prom
       throw cause;
     }
   };
-  return () =>
+  const loadOnce = (): Promise<Module> =>
     (loading ??= load()
       .catch(again)
       .catch((error: unknown) => {
         loading = undefined;
         throw error;
       }));
+  lateImports.push(loadOnce);
+  return loadOnce;
 }

@@ -40,7 +40,7 @@ export async function listenOnLoopback(
     sockets.add(socket.on("close", () => sockets.delete(socket)));
     greet(socket.on("error", drop).setTimeout(HANDSHAKE_TIMEOUT_MS, drop)).catch(drop);
   });
-  await once(server.listen({ host: HOST, port: 0 }), "listening");
+  await once(server.listen({ host: HOST, port: 0, exclusive: true }), "listening");
   server.on("error", () => undefined);
   const close = (): void => {
     server.close();

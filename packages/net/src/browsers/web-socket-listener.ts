@@ -16,7 +16,12 @@ export async function listenForWebSockets(
   const sockets = new WebSocketServer({ noServer: true, maxPayload: SOCKET_QUEUE_BYTES_MAX });
   const servers: Server[] = [];
   const bound = await bindAll(options, async (host, port) => {
-    const server = serverFor(sockets, options, limits).listen({ host, port, ipv6Only: host.includes(":") });
+    const server = serverFor(sockets, options, limits).listen({
+      host,
+      port,
+      ipv6Only: host.includes(":"),
+      exclusive: true,
+    });
     await once(server, "listening");
     servers.push(server.on("error", () => undefined));
     return (server.address() as AddressInfo).port;

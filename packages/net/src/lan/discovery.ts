@@ -128,7 +128,10 @@ function joinGroup(host: string): [multicastDns.MulticastDNS, Promise<string | u
   const socket = createSocket({ type: "udp4", reuseAddr: true }).unref();
   const { promise: failure, resolve } = Promise.withResolvers<string | undefined>();
   // Members can still be found in other ways.
-  const fail = (error: unknown): void => resolve((error as NodeJS.ErrnoException).code ?? "unknown");
+  const fail = (error: unknown): void => {
+    resolve((error as NodeJS.ErrnoException).code ?? "unknown");
+    dns.destroy();
+  };
   socket.once("listening", () => {
     try {
       socket.setMulticastInterface(host);
@@ -137,10 +140,11 @@ function joinGroup(host: string): [multicastDns.MulticastDNS, Promise<string | u
       resolve(undefined);
     } catch (error) {
       fail(error);
-      dns.destroy();
     }
   });
-  const dns = multicastDns({ socket, bind: BIND_HOST, multicast: false });
+  // Under `node:cluster`, the library would share one socket among all workers.
+  socket.once("error", fail).bind({ address: BIND_HOST, port: PORT, exclusive: true });
+  const dns = multicastDns({ socket, bind: false, multicast: false });
   return [dns.on("error", fail), failure];
 }
 

@@ -27,7 +27,7 @@ export function dropDeadConnections(
 async function abortIfSilent(connections: Connections, connection: Connection): Promise<void> {
   const before = connections.heardCount(connection);
   using call = new Cancellation({ timeoutMs: OBSERVE_TIMEOUT_MS });
-  // Anything counts as an answer, even other data or the refusal of an older node.
+  // Anything counts as an answer, even other data or a refusal.
   await observe(connection, call.signal).catch(() => undefined);
   if (call.signal.aborted && connections.heardCount(connection) === before) abortConnection(connection);
 }

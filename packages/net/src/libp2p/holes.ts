@@ -39,6 +39,7 @@ export class Holes {
    * the router's present mapping.
    */
   async outsideAddress({ peer, address }: PeerAddress): Promise<string> {
+    if (!this.#node.dialsQuic) throw new LatticeError("failed-precondition", "this node dials only by TCP");
     using call = new Cancellation({ parents: [this.#closed], timeoutMs: OBSERVE_TIMEOUT_MS });
     const { signal } = call;
     const connection = await dialAddress(this.#node, address, {
@@ -121,7 +122,7 @@ async function bind(host: string): Promise<Socket> {
   // A packet that cannot be sent counts as lost.
   const socket = createSocket("udp4").on("error", () => undefined);
   try {
-    await once(socket.bind(0, host), "listening");
+    await once(socket.bind({ address: host, port: 0, exclusive: true }), "listening");
     return socket;
   } catch (error) {
     socket.close();

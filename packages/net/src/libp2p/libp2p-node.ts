@@ -3,16 +3,17 @@
  * nobody by itself. A peer learns our protocols by requesting one, and our addresses from the application.
  */
 import { getCiphers } from "node:crypto";
+import type { ListenOptions } from "node:net";
 import { privateKeyFromRaw } from "@libp2p/crypto/keys";
 import { noise, pureJsCrypto } from "@libp2p/noise";
-import { tcp } from "@libp2p/tcp";
+import { tcp, type TCPSocketOptions } from "@libp2p/tcp";
 import type { Connection, MultiaddrConnection, PeerId, Transport, Upgrader } from "@libp2p/interface";
 import { getNetConfig, isNetworkAddress } from "@libp2p/utils";
 import type { Multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p, type Libp2p, type Libp2pOptions } from "libp2p";
 import { concatBytes, signerFromSeed } from "@lattice/model";
 import type { Carrier } from "../address.ts";
-import { HostLimits } from "../host-limits.ts";
+import type { HostLimits } from "../host-limits.ts";
 import {
   CONNECTION_WINDOW_BYTES,
   CONNECTIONS_COUNT_MAX,
@@ -34,6 +35,7 @@ export interface Libp2pNode {
   readonly hostLimits: HostLimits;
   /** Preferred carrier first. */
   readonly carriers: readonly Carrier[];
+  readonly dialsQuic: boolean;
 }
 
 /** The part of libp2p's transport manager that we use. */
@@ -53,21 +55,26 @@ interface ConnectionManager {
 
 type TransportFactory = NonNullable<Libp2pOptions["transports"]>[number];
 
+/** Under `node:cluster`, any other listener belongs to the primary. The library passes this to Node, but has no type for it. */
+const OWN_LISTENER: TCPSocketOptions & ListenOptions = { exclusive: true };
+
+interface Libp2pNodeOptions {
+  readonly maxConnections?: number | undefined;
+  readonly hostLimits: HostLimits;
+  readonly dialsQuic: boolean;
+}
+
 /** The node does not listen yet. */
-export async function startLibp2pNode(
-  seed: Uint8Array,
-  maxConnections: number = CONNECTIONS_COUNT_MAX,
-  hostLimits: HostLimits = new HostLimits({}),
-): Promise<Libp2pNode> {
-  const quic = await quicFactory();
+export async function startLibp2pNode(seed: Uint8Array, options: Libp2pNodeOptions): Promise<Libp2pNode> {
+  const quic = await quicFactory(options);
   // QUIC opens its sockets at the start, with options that a system may refuse.
-  const node = quic && (await start(seed, { maxConnections, hostLimits }, quic).catch(() => undefined));
-  return node ?? (await start(seed, { maxConnections, hostLimits }));
+  const node = quic && (await start(seed, options, quic).catch(() => undefined));
+  return node ?? (await start(seed, { ...options, dialsQuic: false }));
 }
 
 async function start(
   seed: Uint8Array,
-  { maxConnections, hostLimits }: { maxConnections: number; hostLimits: HostLimits },
+  { maxConnections = CONNECTIONS_COUNT_MAX, hostLimits, dialsQuic }: Libp2pNodeOptions,
   quic?: TransportFactory,
 ): Promise<Libp2pNode> {
   // Deriving the public key with libp2p takes about 80 ms.
@@ -78,7 +85,7 @@ async function start(
     privateKey,
     start: false,
     addresses: { listen: [] },
-    transports: [...(quic === undefined ? [] : [quic]), tcp({ maxConnections })],
+    transports: [...(quic === undefined ? [] : [quic]), tcp({ maxConnections, listenOpts: OWN_LISTENER })],
     // Bun and Electron lack the cipher, which the library would ask them for at the first large frame.
     connectionEncrypters: [noise(getCiphers().includes("chacha20-poly1305") ? {} : { crypto: pureJsCrypto })],
     streamMuxers: [limitedYamux()],
@@ -113,7 +120,7 @@ async function start(
   limitHosts(libp2p.services.connections.manager, hostLimits);
   await libp2p.start();
   const carriers: readonly Carrier[] = quic === undefined ? ["tcp"] : ["quic", "tcp"];
-  return { libp2p, ...libp2p.services.parts, hostLimits, carriers };
+  return { libp2p, ...libp2p.services.parts, hostLimits, carriers, dialsQuic };
 }
 
 /** libp2p reports no refusal, and can free a proxy only from all of its limits at once. */
@@ -129,10 +136,13 @@ function limitHosts(manager: ConnectionManager, limits: HostLimits): void {
 }
 
 /** Undefined if there is no native library for this platform. */
-async function quicFactory(): Promise<TransportFactory | undefined> {
+async function quicFactory({ dialsQuic }: Libp2pNodeOptions): Promise<TransportFactory | undefined> {
   try {
     const { quicWithFlowControl } = await import("./quic-flow-control.ts");
     return quicWithFlowControl({
+      // These two only open the sockets for dialling.
+      ipv4: dialsQuic,
+      ipv6: dialsQuic,
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
       maxIdleTimeout: IDLE_TIMEOUT_MS,
       keepAliveInterval: IDLE_TIMEOUT_MS / 2,

@@ -1,7 +1,7 @@
 /**
  * `Traversal` on a libp2p node. It also owns the node's addresses, since they change with the network.
  *
- * A node that listens only on loopback sends no multicast, maps no port and opens no hole.
+ * A node that listens only on loopback sends no multicast, maps no port, opens no hole and dials only by TCP.
  */
 import { readFile } from "node:fs/promises";
 import { isIPv4 } from "node:net";

@@ -3,7 +3,14 @@ import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { multiaddr } from "@multiformats/multiaddr";
 import { LatticeError } from "@lattice/model";
-import { formatEndpoint, isWildcard, parseEndpoint, scopeOfHost, type Endpoint } from "../address.ts";
+import {
+  formatEndpoint,
+  isLoopback as isLoopbackHost,
+  isWildcard,
+  parseEndpoint,
+  scopeOfHost,
+  type Endpoint,
+} from "../address.ts";
 import { subnets } from "../ip.ts";
 import type { Interface } from "../lan/interfaces.ts";
 import type { LocalNetwork } from "../lan/local-network.ts";
@@ -36,6 +43,12 @@ export async function listenOn(node: Libp2pNode, addresses: readonly ListenAddre
       });
   }
   return bound;
+}
+
+/** False for a node that does not listen at all. */
+export async function isOnlyLoopback(addresses: readonly ListenAddress[]): Promise<boolean> {
+  const hosts = await Promise.all(addresses.map(({ host }) => resolveHost(host)));
+  return hosts.length > 0 && hosts.every(isLoopbackHost);
 }
 
 /** Returns the port; 0 if it is unknown, because the machine has no such address at the moment. */

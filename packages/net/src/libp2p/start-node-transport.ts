@@ -1,4 +1,5 @@
 /** Puts together the transport of a node. */
+import { formatEndpoint, parseEndpoint } from "../address.ts";
 import { canNodeDial, parseProxy } from "../browser-address.ts";
 import { HostLimits } from "../host-limits.ts";
 import { Interfaces } from "../lan/interfaces.ts";
@@ -8,10 +9,15 @@ import { dialAddress } from "./dial-address.ts";
 import { startLibp2pNode } from "./libp2p-node.ts";
 import { Libp2pTransport } from "./libp2p-transport.ts";
 import { Libp2pTraversal } from "./libp2p-traversal.ts";
+import { isOnlyLoopback } from "./listening.ts";
 import type { Libp2pTransportOptions } from "../transport-options.ts";
 
 export async function startNodeTransport(options: Libp2pTransportOptions): Promise<Transport> {
-  const node = await startLibp2pNode(options.seed, options.connectionCountMax, new HostLimits(options));
+  const node = await startLibp2pNode(options.seed, {
+    maxConnections: options.connectionCountMax,
+    hostLimits: new HostLimits(options),
+    dialsQuic: options.dialsQuic ?? !(await isOnlyLoopback(options.listen)),
+  });
   if (!node.carriers.includes("quic")) options.onWithoutQuic?.();
   const interfaces = new Interfaces();
   const transport = new Libp2pTransport({
@@ -20,7 +26,7 @@ export async function startNodeTransport(options: Libp2pTransportOptions): Promi
     isOwnHost: (host) => interfaces.all.some((each) => each.host === host),
     dialling: {
       canDial: canNodeDial,
-      choose,
+      choose: (addresses) => choose(node.dialsQuic ? addresses : addresses.map(overTcp)),
       staggerMs: (count) => Math.min(DIAL_STAGGER_MS, DIAL_SPREAD_MS / count),
       dial: (address, dial) => dialAddress(node, address, dial),
     },
@@ -35,9 +41,15 @@ export async function startNodeTransport(options: Libp2pTransportOptions): Promi
   }
 }
 
+/** A node listens on the same port for both carriers, unless that was taken. */
+function overTcp(address: string): string {
+  const endpoint = parseEndpoint(address);
+  return endpoint?.carrier === "quic" ? formatEndpoint({ ...endpoint, carrier: "tcp" }) : address;
+}
+
 /** If there is no usable address, returns another one, whose dial says why. */
 function choose(addresses: readonly string[]): readonly string[] {
-  const usable = addresses.filter(canNodeDial);
+  const usable = [...new Set(addresses)].filter(canNodeDial);
   return usable.length === 0 ? addresses.slice(0, 1) : usable.sort((a, b) => rankOf(a) - rankOf(b));
 }
 

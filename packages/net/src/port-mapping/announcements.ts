@@ -25,6 +25,6 @@ export function watchAnnouncements(
     if (about !== last?.about || Math.abs(startedMs - last.startedMs) > SLACK_MS) onAnnouncement(address);
     latest.set(isPcp, { startedMs, about });
   });
-  socket.bind(group.port, group.host).unref();
+  socket.bind({ address: group.host, port: group.port, exclusive: true }).unref();
   return { [Symbol.dispose]: () => void socket.close() };
 }

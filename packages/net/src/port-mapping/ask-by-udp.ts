@@ -20,7 +20,7 @@ interface Answer {
 /** Repeats datagrams and yields all that comes back, until the caller has enough. Throws when the signal aborts. */
 export async function* askByUdp({ from, datagrams, signal }: Question): AsyncGenerator<Answer> {
   await using socket = createSocket("udp4").on("error", () => undefined);
-  await once(socket.bind(0, from), "listening", { signal });
+  await once(socket.bind({ address: from, port: 0, exclusive: true }), "listening", { signal });
   socket.setMulticastInterface(from);
   let timer: NodeJS.Timeout | undefined;
   const send = (pauseMs: number): void => {

@@ -1,11 +1,12 @@
 /**
- * The step of `assembleNode` that makes the lowest features, which look after the data of a store: its level and its times, who
+ * The step of `assembleNode` that makes the lowest features, which look after the data of a store: its schema and its times, who
  * holds its writes and files, and how a damaged or lost copy comes back.
  */
 import type { Files } from "@lattice/files";
 import { CopyGuard } from "../features/copies/custody/copy-guard.ts";
 import { Custody } from "../features/copies/custody/custody.ts";
 import { HolderChanges } from "../features/copies/custody/holder-changes.ts";
+import { PartialJoins } from "../features/copies/custody/partial-joins.ts";
 import { FetchModes } from "../features/copies/files/fetch-modes.ts";
 import { Holdings } from "../features/copies/receipts/holdings.ts";
 import { Receipts } from "../features/copies/receipts/receipts.ts";
@@ -32,6 +33,7 @@ export interface DataParts {
   readonly files: Files | undefined;
   readonly copyGuard: CopyGuard;
   readonly custody: Custody;
+  readonly partialJoins: PartialJoins;
   readonly rebuilds: Rebuilds;
   readonly rebuildHolds: RebuildHolds;
   readonly returns: Returns;
@@ -41,9 +43,9 @@ export function makeDataParts(earlier: NodePorts & StoreParts & SessionParts, la
   const { options, self, signer, clock, random, transport, placeOf, receiptsSaveMs, logged, features } =
     earlier;
   const { inventory, name, catalog, clocks, repairs, stores, adoption, membership, startup } = earlier;
-  const { connector, lastSeen, reach } = earlier;
+  const { connector, lastSeen, reach, totals } = earlier;
 
-  const upgrades = new Upgrades({ self, catalog, membership, inventory });
+  const upgrades = new Upgrades({ self, membership, inventory });
   const clockRepair = new ClockRepair({ clock, catalog, connector, clocks, inventory, startup });
   const clockWarnings = new ClockWarnings({ catalog, clocks, membership, clockRepair });
 
@@ -69,14 +71,6 @@ export function makeDataParts(earlier: NodePorts & StoreParts & SessionParts, la
     transport,
     // The files ask for the mode of a store, and must hear when it changes.
     wakeFiles: (store) => files?.wake(store),
-    // The devices of an account fetch all files of its teams that have no keeper.
-    account: {
-      get root() {
-        return later().account.root;
-      },
-      teams: () => later().account.teams(),
-      includes: (root) => later().account.includes(root),
-    },
   });
   const quotas = () => later().encryption.keepers.quotas;
   const files = options.openFiles?.({
@@ -86,6 +80,7 @@ export function makeDataParts(earlier: NodePorts & StoreParts & SessionParts, la
     holderChanges,
     fetchModes,
     reach,
+    totals,
     // A keeper may refuse files that do not fit in its quota.
     encryption: {
       keepers: {
@@ -135,6 +130,7 @@ export function makeDataParts(earlier: NodePorts & StoreParts & SessionParts, la
     files,
     copyGuard,
     custody,
+    partialJoins: new PartialJoins({ ...memberPorts, stores }),
     rebuilds,
     rebuildHolds,
     returns,

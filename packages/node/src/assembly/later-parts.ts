@@ -18,7 +18,7 @@ interface LaterParts {
   readonly admissions: Pick<Admissions, "invite">;
   readonly account: Pick<
     Account,
-    "exists" | "root" | "isRoot" | "teams" | "includes" | "lostPhrases" | "newerPhrases" | "seniorPhrase"
+    "adoptPhrase" | "exists" | "root" | "isRoot" | "lostPhrases" | "newerPhrases" | "seniorPhrase"
   >;
 }
 

@@ -5,6 +5,7 @@
 import { PresenceExtension } from "@lattice/sync";
 import type { NodeFeature } from "../feature.ts";
 import { filesFeature } from "../features/copies/files/files-feature.ts";
+import { dataChildGuard } from "../features/membership/account/data-store.ts";
 import { AdminWatch } from "../features/membership/lockout/admin-watch.ts";
 import { CutFindings } from "../features/membership/members/follow-up/cut-findings.ts";
 import { memberFollowUp } from "../features/membership/members/follow-up/member-follow-up.ts";
@@ -30,6 +31,7 @@ export function listFeatures(
     { detach: (store) => connector.drop(store) },
     parts.totals,
     parts.lifecycle,
+    dataChildGuard(catalog),
     parts.reach,
     { extend: (session) => new PresenceExtension(session) },
     parts.receipts,
@@ -37,6 +39,7 @@ export function listFeatures(
     pushTrees({ clock }),
     parts.clockRepair,
     upgrades,
+    parts.migration,
     parts.admissions,
     parts.people,
     parts.retirements,
@@ -49,12 +52,13 @@ export function listFeatures(
     new AdminWatch({ account, clock, catalog, connector, holdings, inventory, soleKeys }),
     parts.lastSeen,
     parts.peerStates,
-    filesFeature({ files, catalog, fetchModes, holdings, upgrades }),
+    filesFeature({ files, fetchModes }),
     sessionEvents({ events, membership, connector }),
     parts.rebuildHolds,
     { onTick: () => stores.retryFailed() },
     adoption,
     parts.listings,
     parts.pruning,
+    parts.partialJoins,
   ];
 }

@@ -8,6 +8,7 @@ import { Lifecycle } from "../features/membership/lifecycle/lifecycle.ts";
 import { StoreFactory } from "../features/membership/lifecycle/store-factory.ts";
 import { ChildCuts } from "../features/membership/members/child-cuts.ts";
 import { Departures } from "../features/membership/members/departures.ts";
+import { Migration } from "../features/membership/people/migration/migration.ts";
 import { People } from "../features/membership/people/people.ts";
 import { Retirements } from "../features/membership/retirements/retirements.ts";
 import { compareWithPeer } from "../sessions/peer-sync.ts";
@@ -19,6 +20,7 @@ import type { StoreParts } from "./store-parts.ts";
 
 export interface MemberParts {
   readonly people: People;
+  readonly migration: Migration;
   readonly childCuts: ChildCuts;
   readonly departures: Departures;
   readonly lifecycle: Lifecycle;
@@ -32,9 +34,9 @@ export function makeMemberParts(
   earlier: NodePorts & StoreParts & SessionParts & DataParts,
   later: Later,
 ): MemberParts {
-  const { self, signer, clock, random, keeping, pruningLimits, firstLevel, logged, features } = earlier;
+  const { self, signer, clock, random, keeping, pruningLimits, logged, features } = earlier;
   const { inventory, name, catalog, clocks, repairs, stores, adoption, membership } = earlier;
-  const { drafts, listings, maintenance, connector, reach } = earlier;
+  const { drafts, listings, maintenance, startup, connector, reach } = earlier;
   const { upgrades, clockRepair, clockWarnings, receipts, holdings, files, copyGuard, rebuilds } = earlier;
   const memberPorts = { clock, catalog, connector, membership, receipts };
 
@@ -47,8 +49,6 @@ export function makeMemberParts(
     catalog,
     connector,
     membership,
-    upgrades,
-    firstLevel,
     // A person adds a device with an invite.
     admissions: { invite: (root, invite) => later().admissions.invite(root, invite) },
     // A device with an account takes no other phrase than the account's.
@@ -56,13 +56,15 @@ export function makeMemberParts(
       get exists() {
         return later().account.exists;
       },
+      adoptPhrase: (phrase) => later().account.adoptPhrase(phrase),
     },
   });
+
+  const migration = new Migration({ clock, catalog, membership, holdings, startup, logged });
 
   const childCuts: ChildCuts = new ChildCuts({
     ...memberPorts,
     holdings,
-    upgrades,
     // The two need each other: a cut depends on the checkpoint of its store, and a checkpoint on the cuts.
     pruning: { checkpoint: (store, checkpointName) => pruning.checkpoint(store, checkpointName) },
   });
@@ -88,7 +90,6 @@ export function makeMemberParts(
     adoption,
     drafts,
     listings,
-    upgrades,
     name,
     people,
     features,
@@ -124,7 +125,6 @@ export function makeMemberParts(
     stores,
     adoption,
     reach,
-    upgrades,
     holdings,
     files,
     copyGuard,
@@ -148,5 +148,5 @@ export function makeMemberParts(
     isOutdated: (store, peer) => upgrades.isOutdated(store, peer),
   });
 
-  return { people, childCuts, departures, lifecycle, factory, pruning, retirements, peerStates };
+  return { people, migration, childCuts, departures, lifecycle, factory, pruning, retirements, peerStates };
 }

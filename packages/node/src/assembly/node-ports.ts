@@ -22,6 +22,7 @@ import { NodeEvents } from "../events.ts";
 import { Features } from "../feature.ts";
 import type { PruningLimits } from "../features/history/pruning/checkpointer.ts";
 import type { Keeping } from "../keeping.ts";
+import type { Secrets } from "../stores/inventory.ts";
 
 /** All options of a node except `lastFeature`, whose type depends on the parts. */
 export interface PartOptions {
@@ -29,6 +30,8 @@ export interface PartOptions {
   readonly placeOf: (id: StoreId) => StorePlace;
   /** The storage of the inventory. The node closes it. */
   readonly inventory: Storage;
+  /** Default: the inventory holds them. */
+  readonly secrets?: Secrets | undefined;
   readonly signer: Signer;
   /** The seed of `signer`. Without it, the node cannot open encrypted stores. */
   readonly seed?: Uint8Array | undefined;
@@ -37,8 +40,6 @@ export interface PartOptions {
   readonly types: readonly StoreType[];
   readonly clock: Clock;
   readonly random: Random;
-  /** The version of this software, which other members see. */
-  readonly version?: string | undefined;
   /** How much this node relays for each member in a day. Default: 1 GiB. With 0, it does not relay. */
   readonly relayQuotaBytes?: number | undefined;
   /** How long receipts of others may stay unsaved. Default: `RECEIPTS_SAVE_MS`. */
@@ -47,13 +48,13 @@ export interface PartOptions {
   readonly opensChildrenLater?: boolean | undefined;
   /** Whether it does not wait for the roots either. Default: false. */
   readonly opensRootsLater?: boolean | undefined;
+  /** Whether `Node.firstSync` and `Node.handOn` sync. Default: false. */
+  readonly syncsBriefly?: boolean | undefined;
   /** Creates the part that keeps the content of files. Default: this node has only the references to them. */
   readonly openFiles?: ((host: FilesHost) => Files) | undefined;
   /** Gets the errors of work that nobody waits for. */
   readonly log?: Log | undefined;
   readonly pruningLimits?: PruningLimits | undefined;
-  /** The level at which a root with people starts. Tests and simulations lower it, to make what release 0.3 has made. */
-  readonly firstLevel?: number | undefined;
   readonly keeping?: Keeping | undefined;
 }
 
@@ -70,7 +71,6 @@ export interface NodePorts {
   readonly seed: Uint8Array | undefined;
   readonly keeping: Keeping | undefined;
   readonly pruningLimits: PruningLimits | undefined;
-  readonly firstLevel: number | undefined;
   readonly logged: Logged;
   /** The list is empty until all parts exist. */
   readonly features: Features;
@@ -93,7 +93,6 @@ export function makePorts(options: PartOptions): NodePorts {
     seed: options.seed,
     keeping: options.keeping,
     pruningLimits: options.pruningLimits,
-    firstLevel: options.firstLevel,
     logged,
     features: new Features({ clock, logged }),
     events: new NodeEvents(() => clock.now()),

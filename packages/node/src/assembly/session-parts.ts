@@ -26,7 +26,6 @@ export function makeSessionParts(earlier: NodePorts & StoreParts): SessionParts 
     transport,
     clock,
     random,
-    version: options.version,
     features,
     logged,
     // The next two parts need the connector, which needs them to choose whom to dial, and to dial.

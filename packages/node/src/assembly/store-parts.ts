@@ -32,7 +32,7 @@ export interface StoreParts {
 export function makeStoreParts(ports: NodePorts, later: Later): StoreParts {
   const { options, self, signer, clock, random, placeOf, types, keeping, logged, features, events } = ports;
 
-  const inventory = new Inventory(options.inventory, logged);
+  const inventory = new Inventory(options.inventory, logged, options.secrets);
   const name = new NodeName({ self, inventory });
   const catalog = new StoreCatalog((id) => inventory.storeName(id));
   const clocks = new RootClocks({ catalog, clock });

@@ -25,7 +25,7 @@ export function makeTopParts(
   const { self, signer, clock, random, transport, seed, keeping, logged, features, events } = earlier;
   const { inventory, name, catalog, clocks, repairs, stores, adoption, membership, startup } = earlier;
   const { connector, lastSeen, reach } = earlier;
-  const { upgrades, receipts, holdings, files, copyGuard, custody, rebuilds, returns } = earlier;
+  const { receipts, holdings, files, copyGuard, custody, rebuilds, returns } = earlier;
   const { people, childCuts, departures, lifecycle, factory, pruning, retirements } = earlier;
   const memberPorts = { clock, catalog, connector, membership, receipts };
   // Both the keepers and the account remove holders, and save first what only those hold.
@@ -39,9 +39,7 @@ export function makeTopParts(
     inventory,
     name,
     reach,
-    upgrades,
     custody,
-    people,
     factory,
     features,
     logged,
@@ -95,7 +93,6 @@ export function makeTopParts(
     repairs,
     startup,
     lastSeen,
-    upgrades,
     custody,
     childCuts,
     lifecycle,

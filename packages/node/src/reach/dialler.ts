@@ -51,6 +51,8 @@ export class Dialler {
   #startedMs: number;
   /** How often each relay was used for each peer. Relays take turns, so a bad one is not chosen again at once. */
   readonly #useCounts = new Map<string, number>();
+  /** See `awaitsNewRoute`. By `bytesKey`. */
+  readonly #inGrace = new Set<string>();
 
   constructor(options: DiallerOptions) {
     this.#options = options;
@@ -80,7 +82,10 @@ export class Dialler {
         signal,
       });
     } catch (error) {
-      if (tunnels.length === 0 && !signal.aborted) await this.#graceAfterStart(signal);
+      if (tunnels.length === 0 && !signal.aborted) {
+        this.#inGrace.add(bytesKey(peer));
+        await this.#graceAfterStart(signal).finally(() => this.#inGrace.delete(bytesKey(peer)));
+      }
       if (!signal.aborted) throw error;
       throw new UnreachableError(
         [...known.addresses, ...tunnels.map(({ relay }) => relay)].map((way) => failedAttempt(way, "silent")),
@@ -108,6 +113,11 @@ export class Dialler {
       headStartMs: 3 * HEAD_START_MS,
       signal,
     });
+  }
+
+  /** Whether all known routes to a peer have failed, and its dial goes on only because the node has just started. */
+  awaitsNewRoute(peer: PubKey): boolean {
+    return this.#inGrace.has(bytesKey(peer));
   }
 
   /** Begins the time after the start again, in which a failed dial waits for a new route. */

@@ -37,10 +37,13 @@ export class ReachServer implements NodeFeature {
     const { rootStores, transport, clock } = this.#reach.options;
     const hasOpenInvite = ({ system }: Store): boolean =>
       system.invites().some((invite) => conditionOf(invite, clock.now()) === "open");
+    // While a new root has only its genesis, the recovery key that signed it looks like another device.
+    const hasPeers = (store: Store): boolean =>
+      store.history.local.summary().count > 1 && rootStores.peersOf(store).length > 0;
     try {
       this.#nearby?.evaluate();
       // The router's port stays closed until somebody has a reason to dial.
-      if (rootStores.roots().some((store) => rootStores.peersOf(store).length > 0 || hasOpenInvite(store)))
+      if (rootStores.roots().some((store) => hasPeers(store) || hasOpenInvite(store)))
         void transport.traversal?.mapPort();
     } catch (error) {
       // A store is damaged, which it reports itself.

@@ -19,10 +19,10 @@ import {
 } from "@lattice/model";
 import type { Channel, Transport } from "@lattice/net";
 import { sync } from "@lattice/proto";
+import { REFUSAL_TEXTS } from "@lattice/sync";
 import { conditionOf } from "../stores/invite-condition.ts";
 import { Allowance } from "./allowance.ts";
 import { RELAY_PERIOD_MS, TUNNELS_COUNT_MAX } from "./limits.ts";
-import { QUOTA_SPENT } from "../compat/spent-quota.ts";
 import { accept, hangUp, readFirst, refuse } from "./requests.ts";
 import { shareStore, type RootStores } from "../sessions/root-stores.ts";
 
@@ -79,7 +79,8 @@ export class Relay {
       );
     if (quotaBytes === 0) throw new LatticeError("permission-denied", "it does not relay");
     const user = bytesKey(isMember ? peer : request.secretHash);
-    if (this.#quota.spent(user) >= quotaBytes) throw new LatticeError("resource-exhausted", QUOTA_SPENT);
+    if (this.#quota.spent(user) >= quotaBytes)
+      throw new LatticeError("resource-exhausted", REFUSAL_TEXTS.quota, { details: { refusal: "quota" } });
     if ((this.#tunnelCounts.get(user) ?? 0) >= TUNNELS_COUNT_MAX)
       throw new LatticeError("resource-exhausted", "too many tunnels are open");
     return user;
@@ -89,10 +90,11 @@ export class Relay {
     if (!isHash(secretHash) || !isIdentityKey(target)) return false;
     return this.#options.rootStores.roots().some(({ system, roster }) => {
       const invite = system.invite(secretHash);
+      // Only a ticket has a number of uses.
       return (
-        invite !== undefined &&
+        invite?.uses !== undefined &&
         conditionOf(invite, this.#options.clock.now()) === "open" &&
-        roster.can(target, invite.key === undefined ? "admin" : "read")
+        roster.can(target, "read")
       );
     });
   }

@@ -5,7 +5,7 @@
 import { LatticeError, type Clock } from "@lattice/model";
 import { type Channel, continueChannel } from "@lattice/net";
 import { decodeBounded, sync } from "@lattice/proto";
-import { isQuotaSpent } from "../compat/spent-quota.ts";
+import { refusalName } from "@lattice/sync";
 import { REQUEST_WAIT_MS } from "./limits.ts";
 
 const FIELD_COUNT_MAX = 16;
@@ -31,8 +31,9 @@ export async function ask(
       rest,
     } = await readFirst(channel, sync.Reply, ports.clock);
     if (reply.oneofKind === "accepted") return { answer: reply.accepted, rest };
-    const message = reply.oneofKind === "refused" ? reply.refused.message : "it refuses";
-    const options = isQuotaSpent(message) ? { details: { limit: "quota" } } : {};
+    if (reply.oneofKind !== "refused") throw new LatticeError("unavailable", "it refuses");
+    const { message } = reply.refused;
+    const options = refusalName(reply.refused) === "quota" ? { details: { limit: "quota" } } : {};
     throw new LatticeError("unavailable", message.slice(0, REASON_CHARS_MAX), options);
   } catch (error) {
     abort();
@@ -71,7 +72,12 @@ export async function refuse(channel: Channel, error: unknown, clock: Clock): Pr
   const { code, message, details } = LatticeError.from(error);
   // The message of a bug, or one about a file of this machine, is not for peers.
   const isPrivate = code === "internal" || details["file"];
-  const refused = { code, message: isPrivate ? "it cannot help now" : message };
+  const { refusal: name } = details;
+  const refused = {
+    code,
+    message: isPrivate ? "it cannot help now" : message,
+    ...(name !== undefined && { name }),
+  };
   // A peer that is gone needs no answer.
   await channel
     .send(sync.Reply.toBinary({ reply: { oneofKind: "refused", refused } }))

@@ -11,7 +11,15 @@
 import { type Clock, type PubKey, type Random, type Reason, reasonOf } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { type Channel, type Transport, UnreachableError } from "@lattice/net";
-import { SyncSession, makeAppeal, type Frame, REMOVED, type SessionEnd, SYNC_PROTOCOL } from "@lattice/sync";
+import {
+  SyncSession,
+  makeAppeal,
+  type Frame,
+  OUTDATED,
+  REMOVED,
+  type SessionEnd,
+  SYNC_PROTOCOL,
+} from "@lattice/sync";
 import { Acceptor, type AcceptPolicy } from "./acceptor.ts";
 import { jitteredBackOffMs } from "./jittered-back-off.ts";
 import { DialTimer } from "./dial-timer.ts";
@@ -27,6 +35,7 @@ import {
 } from "../limits.ts";
 import {
   errorOf,
+  failureOf,
   isRelayed,
   disconnect,
   type Peering,
@@ -51,7 +60,6 @@ export interface ConnectorOptions extends SyncPolicy {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly random: Random;
-  readonly version?: string | undefined;
   readonly features: Features;
   readonly logged: Logged;
   /** When this node last had a session with a peer; 0 if never. */
@@ -121,9 +129,15 @@ export class Connector {
     return {
       session,
       route: peering?.route,
-      failure: peering?.session?.end ?? peering?.failure,
+      failure: peering && failureOf(peering),
       nextTryInMs,
     };
+  }
+
+  /** How long the present dial has been running; 0 if there is none. */
+  dialAgeMs(store: Store, peer: PubKey): number {
+    const peering = this.#peerings.get(store, peer);
+    return peering?.dialing === undefined ? 0 : Math.max(0, this.#options.clock.now() - peering.dialedMs);
   }
 
   /** Whether any session with the peer runs through a relay. */
@@ -305,7 +319,6 @@ export class Connector {
       store: peering.store,
       channel,
       clock,
-      version: this.#options.version,
       level: peering.store.system.levelNow(),
       mayRead: () => this.#options.mayRead?.(peering.store, peering.peer) ?? true,
       withNames: (text) => this.#options.withNames?.(peering.store, text) ?? text,
@@ -356,13 +369,14 @@ export class Connector {
   }
 
   #noteEnd(peering: Peering, session: SyncSession, end: SessionEnd): void {
+    const failure = failureOf(peering) ?? end;
     this.#peerings.setSession(peering, undefined);
     // A session that breaks at once counts as a failure, or two nodes would retry without a pause.
     if (session.isLive && this.#options.clock.now() - peering.startedMs >= STEADY_MS) peering.failures = 0;
     if (end.kind === "refused") peering.grantCount = grantCountOf(peering.store);
-    if (end.kind === "refused" && end.code !== REMOVED)
+    if (end.kind === "refused" && end.code !== REMOVED && end.code !== OUTDATED)
       void this.#options.features.emit("onRefused", session);
-    this.#noteFailure(peering, end);
+    this.#noteFailure(peering, failure);
     if (end.kind !== "fault") return;
     peering.notBeforeMs = this.#options.clock.now() + FAULT_PAUSE_MS;
     peering.bannedUntilMs = peering.notBeforeMs;

@@ -1,7 +1,7 @@
 /** Syncs or compares one store with one peer, for a caller that waits for the result. */
 import { equalBytes, LatticeError, reasonOf, type Clock, type PubKey, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { peerDigest, type PeerDigest, type SyncSession } from "@lattice/sync";
+import { OUTDATED, peerDigest, type PeerDigest, type SyncSession } from "@lattice/sync";
 import type { Connector } from "./connector.ts";
 import { SYNC_ATTEMPTS_MAX, SYNC_WAIT_MS } from "../limits.ts";
 
@@ -55,6 +55,8 @@ export async function syncWithPeer(
       const received = session.received - before.received;
       return { kind: "synced", peer, received, sent: session.sent - before.sent, same };
     } catch (error) {
+      if (ports.connector.refusalCode(store, peer) === OUTDATED)
+        return failed(ports.connector.lastError(store, peer)!);
       const { code } = LatticeError.from(error);
       if (code !== "unavailable" || attempt === SYNC_ATTEMPTS_MAX) return failed(reasonOf(error));
     }

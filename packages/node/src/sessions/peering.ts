@@ -6,7 +6,7 @@
 import { bytesKey, type PubKey, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { DialAttempt, Route } from "@lattice/net";
-import type { SessionEnd, SyncSession } from "@lattice/sync";
+import { OUTDATED, type SessionEnd, type SyncSession } from "@lattice/sync";
 
 /** Why there is no session: how the last one ended, or why the last dial failed. */
 export type PeeringFailure =
@@ -80,7 +80,18 @@ export function isRelayed({ session, route }: Peering): boolean {
 }
 
 export function errorOf(peering: Peering | undefined): Reason | undefined {
-  return peering?.failure && (peering.failure.message ?? "the connection was closed");
+  const failure = peering && failureOf(peering);
+  return failure && (failure.message ?? "the connection was closed");
+}
+
+/**
+ * Why the latest session or dial has failed. A peer that was told to update closes all channels for a while, without a
+ * hello. That must not hide the reason.
+ */
+export function failureOf({ session, failure }: Peering): PeeringFailure | undefined {
+  const isSilent = session?.end?.kind === "closed" && session.software === undefined;
+  const wasOutdated = failure?.kind === "refused" && failure.code === OUTDATED;
+  return isSilent && wasOutdated ? failure : (session?.end ?? failure);
 }
 
 export function stopDialing(peering: Peering): void {

@@ -1,8 +1,8 @@
 /**
  * Publishes an event of the node when a peer connects, is in sync or disconnects, for people and programs that
- * watch.
+ * watch. It also warns of members that must be updated before they can connect.
  */
-import type { SyncSession } from "@lattice/sync";
+import { OUTDATED, type SyncSession } from "@lattice/sync";
 import type { NodeEventKind, NodeEvents } from "../events.ts";
 import type { NodeFeature } from "../feature.ts";
 import type { Membership } from "../stores/membership.ts";
@@ -17,6 +17,11 @@ export function sessionEvents(parts: {
   const publish = ({ store, peer }: SyncSession, kind: NodeEventKind, text: (name: string) => string): void =>
     events.publish({ kind, text: text(membership.labelOf(store, peer)), storeId: store.id, peer });
   return {
+    // Keepers have a warning of their own, and a child store has the members of its root.
+    findings: (store) =>
+      (store.parent === undefined ? connector.refusals(store, OUTDATED) : [])
+        .filter(({ peer }) => !membership.isKeeper(store, peer))
+        .map(({ peer, message }) => `${membership.labelOf(store, peer)} needs an update: ${message}`),
     onSessionStarted: (session) => publish(session, "peer-connected", (name) => `${name} is connected`),
     onSessionSame: (session) => publish(session, "synced", (name) => `in sync with ${name}`),
     onSessionEnded: (session) => {

@@ -22,10 +22,16 @@ export class SessionTotals implements NodeFeature {
   startedCount = 0;
   endedCount = 0;
   sameCount = 0;
+  /** The pieces of files that this node has sent or received. */
+  filePieceCount = 0;
 
   of(store: Store, peer: PubKey): Readonly<Totals> {
     const { open, ended } = this.#sumOf(store, peer);
     return [...open].reduce(add, ended);
+  }
+
+  noteFilePiece(): void {
+    this.filePieceCount += 1;
   }
 
   onSessionSame(): void {

@@ -15,7 +15,7 @@ import {
 import type { Offered, Store } from "@lattice/kernel";
 import type { Logged } from "../error-log.ts";
 import type { NodeFeature } from "../feature.ts";
-import { isWanted } from "./child-pattern.ts";
+import { isWanted } from "./children/child-pattern.ts";
 import type { Keeping } from "../keeping.ts";
 import { typeOfRow, type Inventory } from "./inventory.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
@@ -45,7 +45,7 @@ export class Adoption implements NodeFeature {
       const above = catalog.entryOf(parent);
       // The parent may have closed while an earlier child was created.
       if (above?.store !== parent) return;
-      if (catalog.byGenesis(genesisHash) !== undefined || !isWanted(above.row.children, alias)) continue;
+      if (catalog.byGenesis(genesisHash) !== undefined || !isWanted(above.row, alias)) continue;
       if (catalog.isDestroyed(genesisHash, above.row)) continue;
       if (keeping?.mayAdopt() === false) {
         this.#unfinished.add(parent);
@@ -72,7 +72,7 @@ export class Adoption implements NodeFeature {
 
   /** Creates a child here, wanted or not. If this node may have written to it before, it waits for those writes. */
   async adopt(parent: Store, genesis: Offered): Promise<Entry> {
-    const { catalog, inventory, stores } = this.#options;
+    const { catalog, inventory, stores, keeping } = this.#options;
     const { ops, hash } = parseOffered(genesis);
     // Otherwise an admin of one store could add children to another one, or hand out roots.
     if (!equalBytes(ops.parent, parent.genesisHash))
@@ -85,10 +85,16 @@ export class Adoption implements NodeFeature {
     const wasHere =
       (row.returnedMs !== undefined && createdMs(parent, genesis) < row.returnedMs) ||
       inventory.wasDeleted(storeIdOf(hash));
-    const hasOthers = catalog.rootAbove(row)?.row.members.length !== 0;
+    const root = catalog.rootAbove(row)?.row;
+    const isReturning = (wasHere && root?.members.length !== 0) || row.isReturning;
+    // A child that this node is creating right now is whole from the start.
+    const creator = parent.system.child(hash)?.addedBy;
+    const isOwn = creator !== undefined && equalBytes(creator, parent.author) && isReturning !== true;
+    const isPartial = root?.inviter !== undefined && keeping === undefined && !isOwn;
     return await stores.begin(genesis, {
       inviter: undefined,
-      isReturning: (wasHere && hasOthers) || row.isReturning,
+      isReturning,
+      ...(isPartial && { partial: "join" }),
     });
   }
 }

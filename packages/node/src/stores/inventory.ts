@@ -51,6 +51,11 @@ export interface StoreRow {
   readonly isReturning?: boolean | undefined;
   /** Set after a lost log, until a member or a backup has sent what it has. The children of such a root stay closed. */
   readonly isRestoring?: boolean | undefined;
+  /**
+   * Set while this copy is only a part of the store, with what has begun it. A part of a log is a valid log, so nothing else
+   * shows that. See `Restores` and `PartialJoins`.
+   */
+  readonly partial?: "import" | "join" | undefined;
   /** When the wait of `isReturning` ended. Older children that arrive later must wait too. */
   readonly returnedMs?: number | undefined;
   /** Set for a root store whose family an import has restored; see `Restores`. */
@@ -97,21 +102,32 @@ export interface Leaving {
 
 /** The versions that a node supports, according to its sessions. */
 export interface Software {
-  /** See `STORE_LEVEL`; 0 for release 0.1. */
+  /** See `STORE_LEVEL`. */
   readonly level: number;
-  /** The highest supported schema by store type; 0 if the node does not tell it, like release 0.1. */
+  /** The highest supported schema by store type; 0 if the node does not tell it. */
   readonly schemas: Readonly<Record<string, number>>;
   readonly version?: string | undefined;
 }
 
+export type SecretName = "account-phrase" | "account-move";
+
+/** Holds the settings that can contain a recovery phrase. A database would keep deleted ones in its unused space. */
+export interface Secrets {
+  read(name: SecretName): string | undefined;
+  /** Is durable when it returns. An empty text deletes the secret. */
+  write(name: SecretName, text: string): void;
+}
+
 export class Inventory {
   readonly #storage: Storage;
+  readonly #secrets: Secrets | undefined;
   /** A cache, because listing the members reads each one's software several times. */
   readonly #software = new Map<string, Software | undefined>();
   /** Gets the error of a write that nobody waits for. */
   readonly #onUnsaved: (error: unknown) => void;
 
-  constructor(storage: Storage, logged: Logged = errorLog(undefined)) {
+  constructor(storage: Storage, logged: Logged = errorLog(undefined), secrets?: Secrets) {
+    this.#secrets = secrets;
     this.#onUnsaved = logged("save the inventory");
     this.#storage = storage;
   }
@@ -286,6 +302,17 @@ export class Inventory {
     await this.#storage.flush();
   }
 
+  /** It is a setting on a node without `Secrets`, and in a directory of release 0.6. */
+  secret(name: SecretName): string | undefined {
+    return this.#secrets?.read(name) ?? this.setting(name);
+  }
+
+  async putSecret(name: SecretName, value: string): Promise<void> {
+    if (this.#secrets === undefined) return await this.putSetting(name, value);
+    this.#secrets.write(name, value);
+    if (this.setting(name)) await this.putSetting(name, "");
+  }
+
   /** The unfinished redating of a root store and all stores below it; undefined if there is none. */
   redating(root: Hash): Redating | undefined {
     const stored = this.setting(redatingKey(root));
@@ -381,6 +408,7 @@ interface StoredRow {
   recovering?: boolean;
   returning?: boolean | undefined;
   restoring?: boolean | undefined;
+  partial?: string | undefined;
   returnedMs?: number | undefined;
   restore?: Restore | undefined;
   confirmedRestore?: number | undefined;
@@ -404,6 +432,7 @@ function encodeStoreRow(row: StoreRow): Uint8Array {
     recovering: row.isRecovering,
     returning: row.isReturning,
     restoring: row.isRestoring,
+    partial: row.partial,
     returnedMs: row.returnedMs,
     restore: row.restore,
     confirmedRestore: row.confirmedRestore,
@@ -447,6 +476,7 @@ function decodeStoreRow(id: StoreId, value: Uint8Array): StoreRow {
     isRecovering: recovering,
     ...(stored.returning === true && { isReturning: true }),
     ...(stored.restoring === true && { isRestoring: true }),
+    ...((stored.partial === "import" || stored.partial === "join") && { partial: stored.partial }),
     ...(typeof stored.returnedMs === "number" && { returnedMs: stored.returnedMs }),
     ...(stored.restore && { restore: stored.restore }),
     ...(typeof stored.confirmedRestore === "number" && { confirmedRestore: stored.confirmedRestore }),

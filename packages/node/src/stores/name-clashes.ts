@@ -1,6 +1,6 @@
 /** Says which stores share a name. Members name stores without asking each other, so no name is refused. */
 import { advice, formatStoreId, reason, type Reason, type StoreId } from "@lattice/model";
-import { childrenOf, type ChildStore } from "./child-stores.ts";
+import { childrenOf, type ChildStore } from "./children/child-stores.ts";
 import type { Entry, StoreCatalog } from "./store-catalog.ts";
 
 /** The part of `Lifecycle` that this class needs. The name of a destroyed or moved store is free again. */

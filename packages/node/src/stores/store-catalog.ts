@@ -28,6 +28,7 @@ import type { StoreRow } from "./inventory.ts";
 
 /** The key under which `#byParent` lists the roots. */
 const NO_PARENT = "";
+const WHOLE_ID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 type IsDestroyed = (entry: Entry) => boolean;
 
@@ -40,6 +41,8 @@ export interface Entry {
   readonly isDeleting?: true;
   /** Set if damage keeps it closed; see `Rebuilds.restore`. */
   readonly isDamaged?: boolean;
+  /** The error, if it is closed because its files were deleted or replaced while it was open. */
+  readonly replaced?: LatticeError | undefined;
   /** Set if it is closed only because its root cannot tell who the members are. */
   readonly waitsForRoot?: boolean;
   /** The name that the store had, while it is opening or a rebuild has closed it. */
@@ -48,6 +51,7 @@ export interface Entry {
 
 export class StoreCatalog {
   readonly #entries = new Map<string, Entry>();
+  readonly #byIdText = new Map<string, Entry>();
   /** A cache, because each write to a child store looks up its root. */
   readonly #rootIds = new WeakMap<StoreRow, StoreId>();
   /** The entries by the genesis hash of their parent. */
@@ -65,6 +69,7 @@ export class StoreCatalog {
     const key = bytesKey(entry.row.id);
     const parent = parentKeyOf(entry.row);
     this.#entries.set(key, entry);
+    this.#byIdText.set(formatStoreId(entry.row.id), entry);
     this.#byParent.set(parent, (this.#byParent.get(parent) ?? new Map<string, Entry>()).set(key, entry));
     this.#ordered = undefined;
   }
@@ -73,6 +78,7 @@ export class StoreCatalog {
     const entry = this.get(id);
     if (entry === undefined) return;
     this.#entries.delete(bytesKey(id));
+    this.#byIdText.delete(formatStoreId(id));
     this.#byParent.get(parentKeyOf(entry.row))!.delete(bytesKey(id));
     this.#ordered = undefined;
   }
@@ -164,6 +170,13 @@ export class StoreCatalog {
     return root.row.isRestoring ? reasonOf(lostLog("the root store is not complete yet")) : undefined;
   }
 
+  /** Whether an import has not finished this store, or one above it. The file's children come after their parent. */
+  isImporting(store: Store): boolean {
+    for (let row = this.entryOf(store)?.row; row; row = this.parentOf(row)?.row)
+      if (row.partial === "import") return true;
+    return false;
+  }
+
   /** Whether a child of `parent`, or a store above it, is destroyed. This node need not have the child. */
   isDestroyed(child: Hash, parent: StoreRow): boolean {
     const members = this.rootAbove(parent)?.store?.system;
@@ -211,11 +224,14 @@ export class StoreCatalog {
   }
 
   /**
-   * Finds a store by the first of these that fits: its name, its path, the end of its path, the start of its id. Throws
+   * Finds a store by the first of these that fits: its whole id, its name, its path, the end of its path, the start of its id. Throws
    * `not-found` or `ambiguous`.
    */
   resolve(text: string, isDestroyed: IsDestroyed = () => false): Entry {
     const name = text.trim();
+    // Programs give whole ids with every call, and a search by name reads the name of every store.
+    const exact = this.#byIdText.get(name);
+    if (exact !== undefined && !this.isDraft(exact.row.id)) return exact;
     const entries = name === "" ? [] : this.entries();
     const groups = [entries.filter((entry) => this.nameOf(entry) === name)];
     if (name.includes("/"))
@@ -272,6 +288,12 @@ export class StoreCatalog {
         ? advice("create-store", "create one")
         : reason`see ${advice("list-stores", "the list of stores")}`;
     if (name === "") return new LatticeError("not-found", reason`no store is selected: ${hint}`);
+    // A whole id is rarely a typing error. Mostly it is that of a handle, whose store another program has deleted.
+    if (WHOLE_ID.test(name))
+      return new LatticeError(
+        "not-found",
+        reason`there is no store "${name}": if it was open, it was deleted or has given way to a joined one, so open it again; or ${hint}`,
+      );
     const names = entries
       .map((entry) => (name.includes("/") ? this.pathOf(entry) : this.nameOf(entry)))
       .filter((each) => each !== "");

@@ -60,7 +60,7 @@ export interface StoresOptions {
 }
 
 /** How a store has come to this node. */
-type Origin = Pick<StoreRow, "inviter" | "isReturning">;
+type Origin = Pick<StoreRow, "inviter" | "isReturning" | "partial">;
 
 export class Stores {
   readonly #options: StoresOptions;
@@ -170,6 +170,13 @@ export class Stores {
     await this.#inventory.putStore(row);
   }
 
+  /** Ends `StoreRow.partial`, whatever has begun the copy. With `only`, it leaves the other kind. */
+  async noteWhole(store: Store, only?: StoreRow["partial"]): Promise<void> {
+    const row = this.#catalog.entryOf(store)?.row;
+    if (row?.partial === undefined || (only !== undefined && row.partial !== only)) return;
+    await this.putRow(store, { ...row, partial: undefined });
+  }
+
   /** Tries again to open stores that failed for a temporary reason. */
   retryFailed(): void {
     for (const [key, { id }] of this.#toReopen) {
@@ -224,6 +231,8 @@ export class Stores {
     await Promise.allSettled([this.#following, ...this.#beginning.values(), ...this.#options.repairs.all()]);
     const closed = await Promise.allSettled(this.#catalog.open().map((store) => store.close()));
     for (const result of closed) if (result.status === "rejected") throw LatticeError.from(result.reason);
+    await this.#failing;
+    for (const { replaced } of this.#catalog.entries()) if (replaced !== undefined) throw replaced;
   }
 
   async #begin(options: {
@@ -379,7 +388,8 @@ export class Stores {
 
   #noteFailure(row: StoreRow, error: LatticeError): void {
     const problem = reasonOf(advised(error));
-    this.#catalog.put({ row, store: undefined, problem, isDamaged: isDamage(error) });
+    const replaced = error.details["cause"] === "replaced" ? error : undefined;
+    this.#catalog.put({ row, store: undefined, problem, isDamaged: isDamage(error), replaced });
     this.#publish("store-failed", problem, { storeId: row.id });
   }
 

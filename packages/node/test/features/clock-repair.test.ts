@@ -38,10 +38,10 @@ describe("a node whose clock was an hour ahead", () => {
     await ann.settleTimes(notes);
     await mesh.until(async () => (await get(copy, "k")) === "3");
     expect(hlcToMs(copy.log.head.maxTimestamp) - mesh.clock.now()).toBeLessThan(1_000);
-    expect(toHex(copy.digest())).toBe(toHex(notes.digest()));
+    expect(toHex(copy.state!.digest())).toBe(toHex(notes.state!.digest()));
     expect(copy.log.forkCount()).toBe(0);
     expect(
-      ((await notes.call("inspect", { key: Buffer.from("k") })) as { heads: unknown[] }).heads.length,
+      ((await notes.state!.call("inspect", { key: Buffer.from("k") })) as { heads: unknown[] }).heads.length,
     ).toBe(1);
   });
 
@@ -61,7 +61,7 @@ describe("a node whose clock was an hour ahead", () => {
     await mesh.until(() => ben.entries().length === 2 && ben.entries().every(({ store }) => store));
     const childCopy = ben.open("child");
     await mesh.until(async () => (await get(childCopy, "k")) === "v");
-    expect(toHex(childCopy.digest())).toBe(toHex(child.digest()));
+    expect(toHex(childCopy.state!.digest())).toBe(toHex(child.state!.digest()));
   });
 
   it("corrects its writes if it was offline, even after a restart", async () => {
@@ -87,7 +87,7 @@ describe("a node whose clock was an hour ahead", () => {
     mesh.heal(ann, ben);
     const again = await mesh.node("ann");
     await mesh.until(async () => (await get(copy, "k")) === "v" && (await get(childCopy, "k")) === "v");
-    expect(toHex(copy.digest())).toBe(toHex(again.open("notes").digest()));
+    expect(toHex(copy.state!.digest())).toBe(toHex(again.open("notes").state!.digest()));
     expect(child.id).toEqual(childCopy.id);
   });
 });
@@ -128,7 +128,7 @@ describe("a backup that was made while the clock was a year ahead", () => {
     await put(notes, "k", "5");
     await mesh.until(async () => (await get(copy, "k")) === "5");
     expect([notes.log.forkCount(), copy.log.forkCount(), copy.replica.floating.count]).toEqual([0, 0, 0]);
-    expect(toHex(copy.digest())).toBe(toHex(notes.digest()));
+    expect(toHex(copy.state!.digest())).toBe(toHex(notes.state!.digest()));
     expect(restored.storeWarnings(notes)).toEqual([]);
   });
 });
@@ -151,7 +151,7 @@ describe("a new member whose clock is an hour behind", () => {
     );
     his.jump(HOUR_MS);
     await ann.sync(notes);
-    await mesh.until(async () => (await get(copy, "k")) === "v");
+    await mesh.until(async () => (await get(copy, "k")) === "v", 20_000);
     await put(copy, "k", "his");
     expect(ben.storeWarnings(copy)).toEqual([]);
   });

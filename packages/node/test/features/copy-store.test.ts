@@ -38,7 +38,7 @@ it("a store that was created with a clock a year ahead can be copied with its ch
   await mesh.until(() => ben.entries().length === 2 && ben.entries().every(({ store }) => store));
   const hisChild = ben.open("child");
   await mesh.until(async () => (await get(hisChild, "k")) === "2" && (await get(his, "k")) === "3");
-  const { heads } = (await his.call("inspect", { key: utf8("k") })) as { heads: unknown[] };
+  const { heads } = (await his.state!.call("inspect", { key: utf8("k") })) as { heads: unknown[] };
   expect(heads.length).toBe(1);
   expect(his.system.name()).toBe("notes 2");
 });
@@ -60,7 +60,7 @@ it("a copy has the writes of all members, and the same conflicts", async () => {
   expect(await headsOf(copy!)).toEqual(await headsOf(notes));
 
   async function headsOf(store: typeof notes): Promise<(string | undefined)[]> {
-    const { heads } = (await store.call("inspect", { key: utf8("k") })) as {
+    const { heads } = (await store.state!.call("inspect", { key: utf8("k") })) as {
       heads: { value?: Uint8Array }[];
     };
     return heads.map(({ value }) => value && new TextDecoder().decode(value));
@@ -139,7 +139,7 @@ it("a copy has no deleted or replaced value, unless the type cannot recreate its
   const notes = await createRoot(ann);
   for (const store of [notes, await createChild(ann, notes, "old", { type: "test:old" })]) {
     for (const key of ["gone", "changed"]) await put(store, key, "hunter2");
-    await store.call("delete", { key: utf8("gone") });
+    await store.state!.call("delete", { key: utf8("gone") });
     await put(store, "changed", "new");
   }
   const { store: copy, warnings } = await ann.copyStore(notes, { name: "copy" });

@@ -39,7 +39,7 @@ async function pass(from: Store, to: Store): Promise<void> {
 }
 
 async function readFile(node: Node, store: Store, key: string): Promise<{ text: string; stored: string }> {
-  const { file } = (await store.call("get", { key: utf8(key) })) as { file: FileRef };
+  const { file } = (await store.state!.call("get", { key: utf8(key) })) as { file: FileRef };
   const { fetcher } = await node.files!.of(store);
   const all = async (parts: AsyncIterable<Uint8Array>) => Buffer.concat(await allOf(parts)).toString();
   return {

@@ -26,7 +26,7 @@ it("members without a connection converge through files, with new child stores",
   const back = await exported(ben, { since: there.header });
   expect(countOf(back)).toBe(2);
   await imported(ann, back);
-  expect(notes.digest()).toEqual(his.digest());
+  expect(notes.state!.digest()).toEqual(his.state!.digest());
   expect(await get(ann.open("child"), "k")).toBe("below");
 });
 
@@ -76,7 +76,65 @@ it("a restored node cannot write in the middle of an import, and increments are 
   const reader = await mesh.node("reader");
   await expect(imported(reader, { ...first, batches: [] })).rejects.toThrow("are missing");
   for (const file of [first, second, third, first]) await imported(reader, file);
-  expect(reader.open("notes").digest()).toEqual(notes.digest());
+  expect(reader.open("notes").state!.digest()).toEqual(notes.state!.digest());
+});
+
+/** Ann has lost her disk, and her node has stopped after the root of her backup, before its child. */
+async function partlyRestored(mesh: Mesh) {
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
+  const notes = await createRoot(ann);
+  await createChild(ann, notes);
+  await put(ann.open("child"), "k", "below");
+  await share(ann, notes, ben);
+  await ben.syncChildren(ben.open("notes"), signal);
+  const file = await exported(ann);
+  await ann.close();
+  mesh.device("ann").loseDisk();
+  const interrupted = await mesh.node("ann");
+  mesh.cut(interrupted, ben);
+  for (const batch of file.batches.filter(({ storeIndex }) => storeIndex === 0))
+    await interrupted.importer.add(file.header.stores[0]!, batch, signal);
+  await interrupted.adoptChildren(interrupted.open("notes"));
+  await interrupted.close();
+  return { restored: await mesh.node("ann"), ben, file };
+}
+
+it("a partly imported store refuses reads, writes and exports until the import is repeated", async () => {
+  await using mesh = new Mesh();
+  const { restored, file } = await partlyRestored(mesh);
+  for (const store of [restored.open("notes"), restored.open("child")]) {
+    await expect(get(store, "k")).rejects.toThrow("repeat the import");
+    await expect(put(store, "k", "fork")).rejects.toThrow("repeat the import");
+  }
+  await expect(exported(restored)).rejects.toThrow("repeat the import");
+  expect(restored.warnings().join()).toContain("repeat the import");
+  const status = await mesh.device("ann").client.store.status({ store: "child" });
+  expect(status.warnings.join()).toContain("repeat the import");
+  await imported(restored, file);
+  expect(restored.warnings().join()).not.toContain("repeat the import");
+  expect(await get(restored.open("child"), "k")).toBe("below");
+  await put(restored.open("child"), "k", "later");
+  expect(restored.open("child").log.forkCount()).toBe(0);
+});
+
+it("a partly imported store can be deleted, and imported again", async () => {
+  await using mesh = new Mesh();
+  const { restored, file } = await partlyRestored(mesh);
+  await restored.lifecycle.delete(restored.resolve("notes"), { force: true, signal });
+  expect(restored.entries()).toEqual([]);
+  await imported(restored, file);
+  expect(await get(restored.open("child"), "k")).toBe("below");
+});
+
+it("a member completes a partly imported store", async () => {
+  await using mesh = new Mesh();
+  const { restored, ben } = await partlyRestored(mesh);
+  mesh.heal(restored, ben);
+  await ben.sync(ben.open("notes"));
+  await ben.syncChildren(ben.open("notes"), signal);
+  await mesh.until(() => restored.open("child").gate.check("read") === undefined);
+  expect(await get(restored.open("child"), "k")).toBe("below");
 });
 
 it("writes that are dated ahead leave only on request, and then stay offered", async () => {
@@ -87,7 +145,7 @@ it("writes that are dated ahead leave only on request, and then stay offered", a
   const notes = await createRoot(ann);
   clock.jump(HOUR_MS);
   await put(notes, "k", "1");
-  const { id } = notes.replica.ownTip();
+  const { id } = notes.replica.ownChain.tip();
   clock.jump(-HOUR_MS);
   await expect(exported(ann)).rejects.toThrow("1 hour ahead");
   expect(notes.replica.offered.has(id)).toBe(false);

@@ -25,7 +25,7 @@ describe("who holds what", () => {
     await share(first, before, bob);
     await put(before, "a", "1");
     expect(await heldCount(first, before)).toBe(2);
-    const sharedSeq = before.replica.ownTip().seq;
+    const sharedSeq = before.replica.ownChain.tip().seq;
     await bob.close();
     for (const key of "bcd") await put(before, key, "2");
     expect(await heldCount(first, before, { timeoutMs: 0 })).toBe(1);
@@ -40,12 +40,14 @@ describe("who holds what", () => {
     expect(ann.holdings.of(store)).toMatchObject({
       unconfirmedCount: 3,
       members: [{ lackedCount: 3, hasOwnWrites: false, isOnline: false, isAway: false }],
-      stableFrontier: [{ seq: sharedSeq }],
+      stableFrontier: expect.arrayContaining([expect.objectContaining({ author: ann.self, seq: sharedSeq })]),
     });
     clock.jump(AWAY_MS + 60_000);
     expect(ann.holdings.of(store)).toMatchObject({
       members: [{ isAway: true }],
-      stableFrontier: [{ seq: sharedSeq + 3 }],
+      stableFrontier: expect.arrayContaining([
+        expect.objectContaining({ author: ann.self, seq: sharedSeq + 3 }),
+      ]),
     });
     clock.correct();
 
@@ -82,7 +84,7 @@ describe("who holds what", () => {
     const cid = await mesh.node("cid");
     const before = await createRoot(first);
     for (const node of [bob, cid]) await share(first, before, node);
-    const sharedSeq = before.replica.ownTip().seq;
+    const sharedSeq = before.replica.ownChain.tip().seq;
     await first.close();
     const { disk } = mesh.device("ann");
     const backup = disk.image();

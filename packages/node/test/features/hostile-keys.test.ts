@@ -217,7 +217,7 @@ it("a newcomer consents only to the person and the role of its invite", async ()
   await using mesh = new Mesh();
   const { ann, root, mal, endOf } = await team(mesh);
   const token = decodeInviteToken((await ann.invite(root, { role: Role.WRITER, expiresInMs: 0 })).token);
-  const { enrol } = inviteCredentials(token, (await mesh.node("cara")).people.newcomer)({ isAdmin: false });
+  const { enrol } = inviteCredentials(token, (await mesh.node("cara")).people.newcomer);
   const invite = inviteSigner(token.secret);
   const { signature: consent } = signConsent(invite, root.genesisHash, {
     person: invite.publicKey,
@@ -235,5 +235,5 @@ it("a newcomer consents only to the person and the role of its invite", async ()
   for (const each of [consent, lure])
     expect(await enrol!({ ...offer, consent: each, person: mal.publicKey })).toBeUndefined();
   expect(await enrol!({ ...offer, person: invite.publicKey, role: Role.READER })).toBeUndefined();
-  expect(await enrol!({ ...offer, person: invite.publicKey })).toHaveLength(2);
+  expect(await enrol!({ ...offer, person: invite.publicKey })).toHaveLength(1);
 });

@@ -23,6 +23,7 @@ import {
   redeem,
   share,
 } from "../../../../test/harness/nodes/steps.ts";
+import { inviteCredentials } from "../../src/features/membership/joining/credentials.ts";
 import { InviteRateLimiter } from "../../src/features/membership/joining/invite-rate-limiter.ts";
 import { type Node } from "../../src/index.ts";
 import { FakeClock } from "@lattice/testkit";
@@ -150,21 +151,6 @@ describe("an invite", () => {
       "failed-precondition",
     );
   });
-
-  it("admits a node with too long a name, which is shortened", async () => {
-    await using mesh = new Mesh();
-    const alice = await mesh.node("alice");
-    const store = await createRoot(alice);
-    const token = await invite(alice, store);
-    const { genesisHash, secret } = decodeInviteToken(token);
-    await using transport = mesh.transport("mallory");
-    const channel = await transport.open(alice.self, JOIN_PROTOCOL);
-    const request = { genesisHash, secret, nodeName: "ü".repeat(5000), addresses: ["/memory/x"] };
-    const grant = await requestJoin(channel, { clock: mesh.clock, ...request });
-    expect(toHex(grant.genesis.body)).toBe(toHex(store.log.at(1).intention.body));
-    expect(store.system.roleNow(transport.self)).toBe(Role.WRITER);
-    expect(store.system.memberName(transport.self).length).toBe(64);
-  });
 });
 
 describe("a join", () => {
@@ -193,21 +179,18 @@ describe("a join", () => {
     const alice = await mesh.node("alice");
     const store = await createRoot(alice);
     const token = await invite(alice, store);
-    const { genesisHash, secret } = decodeInviteToken(token);
+    const decoded = decodeInviteToken(token);
     const transport = mesh.transport("bob");
-    const channel = await transport.open(alice.self, JOIN_PROTOCOL);
-    await channel.send(
-      sync.JoinRequest.toBinary({
-        version: 1,
-        genesisHash,
-        secret,
-        nodeName: "bob",
-        addresses: [],
-        level: 1,
-      }),
-    );
-    await mesh.until(() => store.system.roleNow(transport.self) === Role.WRITER);
-    channel.abort();
+    const newcomer = { ...alice.people.newcomer, signer: mesh.signer("bob") };
+    // The member admits this key, but no node of it hears of that.
+    await requestJoin(await transport.open(alice.self, JOIN_PROTOCOL), {
+      ...inviteCredentials(decoded, newcomer),
+      clock: mesh.clock,
+      genesisHash: decoded.genesisHash,
+      nodeName: "bob",
+      addresses: [],
+    });
+    expect(store.system.roleNow(transport.self)).toBe(Role.WRITER);
     await transport.close();
     const bob = await mesh.node("bob");
     await redeem(bob, token);
@@ -354,7 +337,7 @@ describe("a stranger", () => {
         genesisHash,
         fingerprint: new Uint8Array(40),
         frontierDigest: new Uint8Array(32),
-        level: 0,
+        level: 4,
         schema: 0,
       };
       await channel.send(encodeFrame({ oneofKind: "hello", hello }));
@@ -372,7 +355,7 @@ describe("a stranger", () => {
         secret: new Uint8Array(32),
         nodeName: "",
         addresses: [],
-        level: 1,
+        level: 4,
       };
       const { code, message } = await failureOf(requestJoin(channel, { clock: mesh.clock, ...request }));
       answers.push(`${code} ${message}`);
@@ -401,7 +384,7 @@ describe("addresses", () => {
       genesisHash: store.genesisHash,
       fingerprint,
       frontierDigest: store.log.frontierDigest(),
-      level: 0,
+      level: 4,
       schema: 0,
     };
     const peers = [

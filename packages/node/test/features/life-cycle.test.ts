@@ -18,7 +18,7 @@ import {
 import { SWITCH_WAIT_MS } from "../../src/limits.ts";
 
 function stateOf(store: Store): string {
-  return `${toHex(store.log.head.setSum.encode())} ${toHex(store.digest())}`;
+  return `${toHex(store.log.head.setSum.encode())} ${toHex(store.state!.digest())}`;
 }
 
 /** Creates two nodes that share a store and a child of it. */
@@ -74,7 +74,7 @@ describe("a store whose rebuild has lost the admissions of other members", () =>
     const store = again.open(formatStoreId(hers.id));
     await again.sync(store);
     await mesh.until(() => stateOf(store) === stateOf(his));
-    await mesh.until(() => !store.replica.isBehindItself);
+    await mesh.until(() => store.ownChain.missing() === undefined);
     await put(store, "k", "v");
     expect(store.log.forkCount()).toBe(0);
     await mesh.until(async () => (await get(his, "k")) === "v");

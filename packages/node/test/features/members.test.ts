@@ -72,7 +72,7 @@ async function expectAgreement(...nodes: Node[]) {
   for (const node of nodes) await syncAll(node);
   for (const name of STORES) {
     for (const node of nodes) expect((await verifyStore(node.open(name))).problems).toEqual([]);
-    expect(new Set(nodes.map((node) => toHex(node.open(name).digest()))).size).toBe(1);
+    expect(new Set(nodes.map((node) => toHex(node.open(name).state!.digest()))).size).toBe(1);
   }
 }
 
@@ -263,7 +263,7 @@ describe("a revocation", () => {
       expect(await get(ann.open("notes"), "dan")).toBe(keepsAdmitted ? "here" : undefined);
       if (keepsAdmitted) return;
       expect(ann.warnings().map((each) => say(each))).toEqual([
-        expect.stringContaining("after its own role was revoked"),
+        expect.stringContaining("readmit or revoke it"),
       ]);
       await ann.roles.readmit(ann.open("notes"), dan.self, undefined);
       expect(await get(ann.open("notes"), "dan")).toBe("here");
@@ -316,7 +316,7 @@ describe("a node that has missed a readmission", () => {
     expect(await values(again)).toEqual(["back", "back", "back"]);
   });
 
-  it("accepts only a signed change of the members that it lacks, by an admin", async () => {
+  it("accepts only a signed change of the members that it lacks, by a member", async () => {
     await using mesh = new Mesh();
     const { ann, ben, cat } = await team(mesh);
     const atAnn = ann.open("notes");
@@ -333,7 +333,7 @@ describe("a node that has missed a readmission", () => {
     const forged = appeal.signatures.map((each) => each.map((byte, at) => (at === 0 ? byte ^ 1 : byte)));
     for (const signatures of [forged, forged.map(() => new Uint8Array(0))])
       expect(verifyAppeal(back.open("notes"), { ...appeal, signatures })).toBe(false);
-    await change(back, ben, Role.WRITER);
+    await change(back, ben, NONE);
     expect(verifyAppeal(back.open("notes"), appeal)).toBe(false);
   });
 });

@@ -65,7 +65,7 @@ async function expectAgreement(...nodes: Node[]) {
   await syncAll(...nodes, ...nodes);
   for (const name of STORES) {
     for (const node of nodes) expect((await verifyStore(node.open(name))).problems).toEqual([]);
-    expect(new Set(nodes.map((node) => toHex(node.open(name).digest()))).size).toBe(1);
+    expect(new Set(nodes.map((node) => toHex(node.open(name).state!.digest()))).size).toBe(1);
   }
 }
 
@@ -121,13 +121,10 @@ describe("a device", () => {
     },
   );
 
-  it("needs level 3, to which only a sole member goes by itself", async () => {
+  it("is added in a plain store, and cannot remove an older one", async () => {
     await using mesh = new Mesh();
     const ann = await device(mesh, "ann");
-    const ben = await device(mesh, "ben");
     await ann.createStore({ name: "child", type: "", parent: await createRoot(ann) });
-    await share(ann, await createRoot(ann, "shared"), ben);
-    await expect(ann.people.addDevice(ann.open("shared"))).rejects.toThrow("an admin can upgrade the store");
     const phone = await addDevice(mesh, ann, "phone");
     expect(roles(phone)).toEqual({ ann: "owner", "ann (phone)": "owner" });
     await expect(removeDevice(phone, ann)).rejects.toThrow("ann is older than this node");

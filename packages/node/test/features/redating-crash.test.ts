@@ -74,7 +74,7 @@ it("a crash while timestamps are corrected leaves either all stores corrected or
   await mesh.until(async () => (await get(ben.open("child"), "k")) === "2");
   await images.end();
   expect(images.names.length).toBeGreaterThan(6);
-  const digests = new Map(["notes", "child"].map((name) => [name, ann.open(name).digest()]));
+  const digests = new Map(["notes", "child"].map((name) => [name, ann.open(name).state!.digest()]));
   await Promise.all([ann.close(), ben.close()]);
 
   const counts = new Set<number>();
@@ -85,9 +85,9 @@ it("a crash while timestamps are corrected leaves either all stores corrected or
     counts.add(ahead);
     for (const [storeName, digest] of digests) {
       const store = again.open(storeName);
-      const { heads } = (await store.call("inspect", { key: utf8("k") })) as { heads: unknown[] };
+      const { heads } = (await store.state!.call("inspect", { key: utf8("k") })) as { heads: unknown[] };
       expect([await get(store, "k"), heads.length], name).toEqual(["2", 1]);
-      expect(equalBytes(store.digest(), digest), name).toBe(ahead === 0);
+      expect(equalBytes(store.state!.digest(), digest), name).toBe(ahead === 0);
     }
     await again.close();
   }

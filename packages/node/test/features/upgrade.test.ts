@@ -3,21 +3,21 @@ import { kvstore } from "@lattice/kvstore";
 import { sync } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import { JOIN_PROTOCOL } from "@lattice/sync";
-import { decodeInviteToken, inviteId, Role } from "@lattice/systemstore";
+import { decodeInviteToken, inviteId, proveInvite, Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { createChild, createRoot, get, put, share } from "../../../../test/harness/nodes/steps.ts";
+import { createRoot, get, put, share } from "../../../../test/harness/nodes/steps.ts";
+
+const older: StoreType<KvStoreClient> = { ...kvstore, type: "acme:notes", schema: 1 };
 
 /** A later version of the type. Values that begin with "2" need its schema. */
 const newer: StoreType<KvStoreClient> = {
-  ...kvstore,
+  ...older,
   schema: 2,
   firstSchema: 2,
   schemaOf: ({ writes }: { writes: { value?: Uint8Array }[] }) =>
     writes.some(({ value }) => value?.[0] === 0x32) ? 2 : 1,
 };
-
-const older: StoreType<KvStoreClient> = { ...kvstore, schema: 1 };
 
 describe("an upgrade", () => {
   it("lists which members would have to wait, and which are ready", async () => {
@@ -37,46 +37,6 @@ describe("an upgrade", () => {
     await mesh.until(() => readiness().join() === "ready,waiting");
   });
 
-  it("raises the schema and the level permanently, and the level of all child stores", async () => {
-    await using mesh = new Mesh();
-    const ann = await mesh.node("ann");
-    const store = await createRoot(ann);
-    const { store: child } = await ann.createStore({ name: "child", type: "", parent: store });
-    const plan = ann.planUpgrade(store);
-    expect([plan.level, store.system.levelNow()]).toEqual([{ from: 0, to: 4 }, 0]);
-    await ann.upgrade(store);
-    const { store: later } = await ann.createStore({ name: "later", type: "", parent: child });
-    expect([store, child, later].map((each) => each!.system.levelNow())).toEqual([4, 4, 4]);
-    expect((await ann.upgrade(store)).level).toEqual({ from: 4, to: 4 });
-    // Another admin has upgraded, and only the change to the root has arrived yet.
-    const other = await createRoot(ann, "other");
-    const { store: below } = await ann.createStore({ name: "below", type: "", parent: other });
-    await other.raise({ level: 1 });
-    await createChild(ann, other, "next");
-    expect(below!.system.levelNow()).toBe(1);
-    await put(later!, "k", "v");
-    expect(await get(later!, "k")).toBe("v");
-  });
-
-  it("of a child store does not raise it to the level of people before its root", async () => {
-    await using mesh = new Mesh();
-    const ann = await mesh.node("ann");
-    const store = await createRoot(ann);
-    const { store: child } = await ann.createStore({ name: "child", type: "", parent: store });
-    expect((await ann.upgrade(child!)).level).toEqual({ from: 0, to: 1 });
-  });
-
-  it("stops at the level that is asked for, and never lowers one", async () => {
-    await using mesh = new Mesh();
-    const ann = await mesh.node("ann");
-    const store = await createRoot(ann);
-    const { store: child } = await ann.createStore({ name: "child", type: "", parent: store });
-    expect((await ann.upgrade(store, { levelMax: 1 })).level).toEqual({ from: 0, to: 1 });
-    expect([store, child].map((each) => each!.system.levelNow())).toEqual([1, 1]);
-    await ann.upgrade(store);
-    expect(ann.planUpgrade(store, { levelMax: 1 }).level).toEqual({ from: 4, to: 4 });
-  });
-
   it("requires an admin", async () => {
     await using mesh = new Mesh();
     const ann = await mesh.node("ann");
@@ -87,7 +47,6 @@ describe("an upgrade", () => {
       message:
         "a writer cannot upgrade the store, which needs the role admin: ask an admin or an owner; if none is left, make a copy of your own",
     });
-    expect(shared.system.levelNow()).toBe(0);
   });
 });
 
@@ -96,13 +55,16 @@ describe("a new member whose software is too old", () => {
     await using mesh = new Mesh();
     const ann = await mesh.node("ann");
     const store = await createRoot(ann);
-    await ann.upgrade(store);
     const { token } = await ann.invite(store, { role: Role.WRITER, expiresInMs: 0 });
     const transport = mesh.transport("old");
     const { secret, genesisHash, inviter, addresses } = decodeInviteToken(token);
     const channel = await transport.open(inviter, JOIN_PROTOCOL, { addresses });
-    // Release 0.1 sends no level.
-    const request = { version: 1, genesisHash, secret, nodeName: "old", addresses: [], level: 0 };
+    const member = mesh.signer("old").publicKey;
+    const proof = {
+      secretHash: inviteId({ secret, isKey: true }),
+      proof: proveInvite(secret, { genesisHash, member }),
+    };
+    const request = sync.JoinRequest.create({ version: 1, genesisHash, proof, level: 3 });
     await channel.send(sync.JoinRequest.toBinary(request));
     const answer = await channel.frames[Symbol.asyncIterator]().next();
     expect(sync.JoinReply.fromBinary(answer.value).reply).toEqual({
@@ -110,6 +72,7 @@ describe("a new member whose software is too old", () => {
       refused: {
         code: "permission-denied",
         message: "this store needs a newer Lattice: update, then join again",
+        name: "level",
       },
     });
     const invite = store.system.invite(inviteId({ secret, isKey: true }))!;
@@ -120,10 +83,9 @@ describe("a new member whose software is too old", () => {
 
 describe("nodes with different versions of a store type", () => {
   it("report when they show different states", async () => {
-    // A node with files would create the store with schema 2.
-    await using mesh = new Mesh({ openFiles: undefined });
+    await using mesh = new Mesh({ types: [older] });
     const ann = await mesh.node("ann");
-    const eve = await mesh.node("eve", { types: [older] });
+    const eve = await mesh.node("eve");
     const store = await createRoot(ann);
     const old = await share(ann, store, eve);
     await put(store, "k", "1");

@@ -12,6 +12,7 @@ import {
 } from "../../../../test/harness/nodes/client-steps.ts";
 import type { Device } from "../../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { Receipts } from "../../src/features/copies/receipts/receipts.ts";
 import { Inventory } from "../../src/stores/inventory.ts";
 import { RECONSIDER_MS } from "../../src/limits.ts";
 import { found, stranger, TEAM, type Play } from "./scene.ts";
@@ -91,10 +92,21 @@ describe("deleting a copy", () => {
     await write(ann, "a");
     await deletePhotos(ann);
     expect(await copies(ben)).toMatchObject({
-      summary: "2 writes exist only on this node",
-      unconfirmedCount: 2n,
+      summary: "3 writes exist only on this node",
+      unconfirmedCount: 3n,
     });
     await expect(wait(ben, TEAM)).rejects.toThrow('the writes in "team/photos" are held by 1 of 2');
+  });
+
+  scene("asks again for a write that the node makes while it asks", async (_, ann, ben) => {
+    // oxlint-disable-next-line typescript/unbound-method -- It is applied to its object below.
+    const { withdraw } = Receipts.prototype;
+    using spy = vi.spyOn(Receipts.prototype, "withdraw");
+    spy.mockImplementationOnce(function (this: Receipts, stores, ask) {
+      return withdraw.call(this, stores, async () => (await Promise.all([ask(), write(ann, "late")]))[0]);
+    });
+    await deletePhotos(ann);
+    expect((await keysOf(ben, "photos").get({ key: utf8("late") })).value).toEqual(utf8("v"));
   });
 
   scene("does not trust the receipt of a member that is offline", async (mesh, ann) => {
@@ -135,7 +147,7 @@ describe("deleting a copy", () => {
       await ben.stop();
       await ann.start();
       await deletePhotos(cara);
-      expect((await copies(ann)).summary).toBe("2 writes exist only on this node");
+      expect((await copies(ann)).summary).toBe("3 writes exist only on this node");
     },
     3,
   );

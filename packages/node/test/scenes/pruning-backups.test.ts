@@ -348,7 +348,9 @@ windowScene("a part that the root's checkpoint does not name is refused", [], as
   await expect(importInto({ client: { store: { ...store, import: changing } } }, backup)).rejects.toThrow(
     "part 2 of the snapshot is not the one",
   );
-  expect(await contentOf(ann)).toEqual({});
+  await expect(contentOf(ann)).rejects.toThrow("repeat the import");
+  await importInto(ann, backup);
+  expect(await contentOf(ann)).toEqual({ k: "real" });
 });
 
 windowScene(

@@ -338,8 +338,6 @@ it("a log keeps only its last entries on every node, once a checkpoint covers th
     await mesh.pass(WINDOW_MS + 1_000);
     const retain = (member: Device): Promise<unknown> => methods(member, LogStoreClient).retain({ last: 2 });
     await expect(retain(ben)).rejects.toMatchObject({ code: "permission-denied" });
-    await expect(retain(ann)).rejects.toThrow("upgrade");
-    await ann.client.store.upgrade(PRUNED);
     await retain(ann);
     await ann.client.store.prune(PRUNED);
     expect(await contents(ann)).toBe("abcd");

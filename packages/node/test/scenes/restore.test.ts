@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { exportOf, importInto, join, put, type Backup } from "../../../../test/harness/nodes/client-steps.ts";
 import type { Device } from "../../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { found, stranger, TEAM, warningsOf, wipe, type Play } from "./scene.ts";
+import { found, TEAM, warningsOf, wipe, type Play } from "./scene.ts";
 
 const MINUTE_MS = 60_000;
 
@@ -42,10 +42,7 @@ async function revokeWithoutChild(mesh: Mesh, ann: Device, ben: Device, cara: De
   await mesh.pass(1_000);
 }
 
-function fenceAndCuts(device: Device): number[] {
-  const { system } = photos(device);
-  return [system.levelNow(), system.firstCuts().length];
-}
+const cutCount = (device: Device): number => photos(device).system.firstCuts().length;
 
 for (const kind of ["full", "incremental"])
   scene(`a revocation is restored as it is (${kind})`, ["writer"], async (mesh, ann, ben) => {
@@ -112,12 +109,12 @@ scene(
     await restore(ann, file, news);
     await ann.start();
     await mesh.pass(6 * MINUTE_MS);
-    expect(fenceAndCuts(ann)).toEqual([0, 0]);
+    expect(cutCount(ann)).toBe(0);
     expect(warningsOf(ann).join()).toMatch(/photos.*applies no removal.*bring \w+ online/);
     await ben.start();
     await ben.client.store.syncChildren({ ...TEAM, pattern: "all" });
     await mesh.pass(2 * MINUTE_MS);
-    expect(fenceAndCuts(ann)).toEqual([1, 1]);
+    expect(cutCount(ann)).toBe(1);
   },
 );
 
@@ -134,12 +131,11 @@ scene("an interrupted restore ends when a member has brought the rest", ["writer
 
 scene("a sole owner goes on by itself after a pause", [], async (mesh, ann) => {
   await restore(ann, await exportOf(ann));
-  // Only the root is raised, as if the export had come in the middle of an upgrade.
-  await ann.node.open("team").raise({ level: 1 });
+  const block = (): string | undefined => photos(ann).gate.check("automatic-write")?.kind;
   await mesh.pass(MINUTE_MS);
-  expect(photos(ann).system.levelNow()).toBe(0);
+  expect(block()).toBe("restored");
   await mesh.pass(5 * MINUTE_MS);
-  expect(photos(ann).system.levelNow()).toBe(1);
+  expect(block()).toBeUndefined();
 });
 
 scene("the user can write at once, which ends the wait for good", ["writer"], async (_, ann, ben) => {
@@ -151,19 +147,22 @@ scene("the user can write at once, which ends the wait for good", ["writer"], as
   expect(kinds).toEqual(["restored", undefined]);
 });
 
-scene("a restored node admits a newcomer only after a sync", ["writer"], async (mesh, ann, ben) => {
-  const { token } = await ann.client.store.invite({ ...TEAM, role: "writer" });
-  const file = await exportOf(ann);
-  await ann.client.node.setName({ name: "anna" });
-  await mesh.pass(1_000);
-  await ben.stop();
-  await restore(ann, file);
-  const guest = await stranger(mesh);
-  await expect(join(guest, token)).rejects.toThrow("cannot admit you now");
-  await ben.start();
-  await mesh.pass(5_000);
-  await join(guest, token);
-});
+scene(
+  "a restored node promotes a member after a sync, without a fork",
+  ["writer"],
+  async (mesh, ann, ben) => {
+    const { token } = await ann.client.store.invite({ ...TEAM, role: "admin" });
+    const file = await exportOf(ann);
+    await ann.client.node.setName({ name: "anna" });
+    await mesh.pass(1_000);
+    await ben.stop();
+    await restore(ann, file);
+    await ben.start();
+    await mesh.pass(5_000);
+    await join(ben, token);
+    expect(ann.node.open("team").system.roleNow(ben.self)).toBe(Role.ADMIN);
+  },
+);
 
 scene("an old copy of the data directory lacks a child", ["writer", "writer"], async (mesh, ann, ben) => {
   await ann.stop();

@@ -2,7 +2,9 @@
  * The definition of linearizability, literally: there is a valid order of all operations that returned and
  * some that did not.
  */
-import type { Defined, History, Model } from "@lattice/check";
+import type { Defined } from "../src/model.ts";
+import type { History } from "../src/history.ts";
+import type { Model } from "@lattice/check";
 
 export function isLinearizable<State extends Defined, Op, Result>(
   model: Model<State, Op, Result>,

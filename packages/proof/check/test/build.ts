@@ -2,12 +2,12 @@
 import {
   checkHistory,
   registerModel,
-  type History,
   type Operation,
   type RegisterOp,
   type RegisterResult,
-  type Verdict,
 } from "@lattice/check";
+import { type History } from "../src/history.ts";
+import { type Verdict } from "../src/check-history.ts";
 
 export type RegisterOperation = Operation<RegisterOp, RegisterResult>;
 

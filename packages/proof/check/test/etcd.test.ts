@@ -9,10 +9,10 @@ import {
   type EtcdEntry,
   type EtcdOp,
   type EtcdResult,
-  type History,
   type Operation,
   type Violation,
 } from "@lattice/check";
+import { type History } from "../src/history.ts";
 import { operation } from "./build.ts";
 
 type Interval = readonly [calledAt: number, returnedAt?: number];

@@ -6,12 +6,12 @@ import {
   kvModel,
   registerModel,
   type EtcdOp,
-  type History,
   type KvOp,
   type KvResult,
   type RegisterOp,
   type RegisterResult,
 } from "@lattice/check";
+import { type History } from "../src/history.ts";
 import { write, read } from "./build.ts";
 import { EtcdStore, newMap, newRegister } from "./objects.ts";
 import type { Random } from "./random.ts";

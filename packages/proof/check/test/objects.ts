@@ -10,8 +10,8 @@ import type {
   KvResult,
   RegisterOp,
   RegisterResult,
-  RegisterValue,
 } from "@lattice/check";
+import type { RegisterValue } from "../src/models/register.ts";
 
 export function newRegister(): (op: RegisterOp) => RegisterResult {
   let value: RegisterValue = null;

@@ -13,13 +13,13 @@ import {
   type EtcdAction,
   type EtcdOp,
   type EtcdResult,
-  type History,
   type KvOp,
   type KvResult,
   type Model,
   type RegisterOp,
   type RegisterResult,
 } from "@lattice/check";
+import { type History } from "../src/history.ts";
 import { effort } from "../../../../test/harness/effort.ts";
 import { historyUntil, isLinearizable } from "./brute-force.ts";
 import { EtcdStore, newMap, newRegister } from "./objects.ts";

@@ -6,7 +6,8 @@
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { checkHistory, kvModel, parseJepsenRegisterLog, parseKvLog, registerModel } from "@lattice/check";
+import { checkHistory, kvModel, registerModel } from "@lattice/check";
+import { parseJepsenRegisterLog, parseKvLog } from "../src/porcupine/porcupine-logs.ts";
 
 const folder = process.env["LATTICE_PORCUPINE"] ?? join(import.meta.dirname, "../../../../vectors/porcupine");
 const etcdLogs = existsSync(folder) ? globSync("**/etcd_[0-9][0-9][0-9].log", { cwd: folder }).sort() : [];

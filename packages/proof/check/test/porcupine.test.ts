@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { checkHistory, kvModel, parseJepsenRegisterLog, parseKvLog, registerModel } from "@lattice/check";
+import { checkHistory, kvModel, registerModel } from "@lattice/check";
+import { parseJepsenRegisterLog, parseKvLog } from "../src/porcupine/porcupine-logs.ts";
 
 const jepsen = (...lines: readonly string[]) =>
   parseJepsenRegisterLog(lines.map((line) => `INFO  jepsen.util - ${line}\n`).join(""));

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { checkHistory, powerset, type Operation } from "@lattice/check";
+import { checkHistory, type Operation } from "@lattice/check";
+import { powerset } from "../src/models/powerset.ts";
 
 /** A die: a roll gives any number from 1 to 6, which reads then show. */
 const die = powerset<number, "roll" | "read", number>({

@@ -2,7 +2,8 @@
  * Generates histories of a correct object. Each operation takes effect at one moment between its call and its
  * return.
  */
-import type { History, Operation } from "@lattice/check";
+import type { History } from "../src/history.ts";
+import type { Operation } from "@lattice/check";
 import { Random } from "./random.ts";
 
 export interface Plan<Op> {

@@ -6,13 +6,13 @@ import {
   registerModel,
   timelineHtml,
   violationText,
-  type Explanation,
-  type History,
   type KvOp,
   type KvResult,
   type RegisterOp,
   type RegisterResult,
 } from "@lattice/check";
+import { type Explanation } from "../src/explain-violation.ts";
+import { type History } from "../src/history.ts";
 import { layOut } from "../src/timeline/layout.ts";
 import { read, write, type RegisterOperation } from "./build.ts";
 import { newRegister } from "./objects.ts";

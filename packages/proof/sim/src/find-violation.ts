@@ -39,7 +39,7 @@ export async function findViolation({
   return undefined;
 }
 
-export async function explain(options: {
+async function explain(options: {
   plan: Plan;
   workloads: readonly Workload[];
   check: string;

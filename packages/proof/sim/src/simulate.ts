@@ -1,5 +1,6 @@
 /** Runs one plan to its end or to the first violation. */
 import { cacheSignatureVerdicts } from "@lattice/model";
+import { importLateCode } from "@lattice/model/internal/waiting";
 import { finale } from "./finale.ts";
 import type { Plan } from "./plan/action.ts";
 import { startMachine } from "./plan/machine-life.ts";
@@ -35,6 +36,7 @@ export async function simulate({
   workloads,
   keepsTimeline = false,
 }: SimulateOptions): Promise<Outcome> {
+  await importLateCode();
   const world = new World({ plan, workloads, keepsTimeline });
   const unhandled = (reason: unknown) =>
     world.fail(

@@ -13,7 +13,7 @@ import { checkOwnReceipt } from "./checks/receipts.ts";
 import type { DiskImage } from "./disk/sim-disk.ts";
 import { Machine } from "./machine.ts";
 import { SimNetwork } from "./network/sim-network.ts";
-import { type Plan, hasChurn, hasPeople } from "./plan/action.ts";
+import { type Plan, hasChurn } from "./plan/action.ts";
 import { hasLosses } from "./plan/moves.ts";
 import { Prng } from "./prng.ts";
 import { EventQueue } from "./scheduler.ts";
@@ -71,14 +71,12 @@ export class World {
   #skippedMs = 0;
   /** Whether the plan changes roles or the status of stores. */
   readonly hasChurn: boolean;
-  readonly hasPeople: boolean;
   /** The faults have ended. Those that are still scheduled do nothing. */
   isRepaired = false;
 
   constructor(options: WorldOptions) {
     this.plan = options.plan;
     this.hasChurn = hasChurn(options.plan);
-    this.hasPeople = hasPeople(options.plan);
     this.workloads = options.workloads;
     this.trace = new Trace(options);
     this.random = new Prng(BigInt(`0x${options.plan.seed}`));
@@ -102,10 +100,6 @@ export class World {
   skipTime(ms: number): void {
     this.#skippedMs += ms;
     for (const { clockError } of this.machines) clockError.skippedMs = this.#skippedMs;
-  }
-
-  get mayPromote(): boolean {
-    return this.hasChurn || this.hasPeople;
   }
 
   get violation(): Violation | undefined {

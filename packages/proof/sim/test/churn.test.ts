@@ -1,6 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { hasChurn } from "../src/plan/action.ts";
-import { makeChurnPlan, makePlan, simulate, type Plan } from "../src/index.ts";
+import { makeChurnPlan } from "../src/churn/make-churn-plan.ts";
+import { makePlan } from "../src/plan/make-plan.ts";
+import { simulate } from "../src/index.ts";
+import { type Plan } from "../src/plan/action.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
 import { shippedWorkloads as workloads } from "../src/workloads/shipped.ts";
 
@@ -12,7 +15,6 @@ const SCENES = [
   "mutual revocation",
   "removal while inviting",
   "shared token",
-  "admission by a writer",
   "write below an archive",
   "late revocation",
   "last owners leave",

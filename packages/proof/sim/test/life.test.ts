@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { makeLifePlan, type LifePlan } from "../src/life/life-plan.ts";
 import { simulateLife } from "../src/life/simulate-life.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
@@ -16,6 +16,9 @@ it("the most frequent team is that of an app: encrypted rows with a window and a
 
 it("a team's life depends only on its plan, which can be converted to JSON and back", async () => {
   const plan = plans.find((each) => isOfApp(each) && each.hasLiar)!;
+  // A real timer would change the result only now and then, on a slow machine.
+  using realTimers = vi.spyOn(globalThis, "setTimeout");
   const { traceHash } = await simulateLife(plan);
+  expect(realTimers.mock.calls).toEqual([]);
   expect((await simulateLife(JSON.parse(JSON.stringify(plan)) as LifePlan)).traceHash).toBe(traceHash);
 });

@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { GOOD_CONDITIONS } from "../src/network/conditions.ts";
-import { makePlan, simulate, type Plan } from "../src/index.ts";
+import { makePlan } from "../src/plan/make-plan.ts";
+import { simulate } from "../src/index.ts";
+import { type Plan } from "../src/plan/action.ts";
 import { seedOf, seedsFrom } from "../src/seed.ts";
 import { shippedWorkloads as workloads } from "../src/workloads/shipped.ts";
 

@@ -1,6 +1,6 @@
 import { LatticeError } from "@lattice/model";
 import { describe, expect, it } from "vitest";
-import type { Plan } from "../src/index.ts";
+import type { Plan } from "../src/plan/action.ts";
 import { Prng } from "../src/prng.ts";
 import { EventQueue } from "../src/scheduler.ts";
 import { parseSeed, seedsFrom } from "../src/seed.ts";

@@ -1,6 +1,8 @@
 import { defined } from "@lattice/model";
 import { describe, expect, it } from "vitest";
-import { findViolation, makePlan, simulate, type Plan, type Workload } from "../src/index.ts";
+import { findViolation, simulate, type Workload } from "../src/index.ts";
+import { makePlan } from "../src/plan/make-plan.ts";
+import { type Plan } from "../src/plan/action.ts";
 import { seedOf } from "../src/seed.ts";
 import { shippedWorkloads as workloads } from "../src/workloads/shipped.ts";
 

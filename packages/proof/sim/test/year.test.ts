@@ -13,3 +13,21 @@ describe("an ordinary year", () => {
     expect((await simulateYear(plan)).traceHash).toBe(first.traceHash);
   });
 });
+
+describe("a heedless year", () => {
+  it("loses none of the rows that people have written before they leave or sign out", async () => {
+    const kinds = ["write", "leave", "join", "write", "signOut"] as const;
+    const actions = kinds.map((kind, pick) => ({ atMs: 0, kind, pick }));
+    const { violation, counts } = await simulateYear({
+      seed: seedOf(1n),
+      actions,
+      untilMs: 0,
+      isHeedless: true,
+    });
+
+    expect(violation).toBeUndefined();
+    expect(counts.get("teams of heedless people")).toBe(1);
+    expect(counts.get("done leave")).toBe(1);
+    expect(counts.get("done signOut")).toBe(1);
+  });
+});

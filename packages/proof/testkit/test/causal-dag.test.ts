@@ -3,14 +3,13 @@ import { describe, expect, it } from "vitest";
 import {
   AUTHORS,
   causalDag,
-  causalOrder,
   causalOrderBy,
   causalOrders,
-  deliveryOrders,
   seededRandom,
-  withoutAuthor,
   type DagNode,
 } from "@lattice/testkit";
+import { causalOrder, deliveryOrders } from "../src/dag/causal-order.ts";
+import { withoutAuthor } from "../src/dag/causal-dag.ts";
 
 const dag = (options: object = {}) => causalDag({ values: fc.nat(9), ...options });
 

@@ -4,7 +4,8 @@
  */
 import { type Persisted, type RaftStorage, type RaftWrite } from "@lattice/raft";
 import { MemoryRaftStorage, NOTHING_PERSISTED } from "@lattice/raft/testing";
-import { raftStorageChecks, type RaftStorageUnderTest } from "@lattice/testkit";
+import { raftStorageChecks } from "../src/raft-storage/describe-raft-storage.ts";
+import { type RaftStorageUnderTest } from "@lattice/testkit";
 import { expect, it } from "vitest";
 import { altered } from "./altered.ts";
 

@@ -3,7 +3,9 @@
  * of this folder.
  */
 import { type Storage, type Table, type TableReader } from "@lattice/storage";
-import { MemoryStorage, storageChecks, type StorageUnderTest } from "@lattice/testkit";
+import { MemoryStorage } from "@lattice/testkit";
+import { storageChecks } from "../src/storage/describe-storage.ts";
+import { type StorageUnderTest } from "../src/storage/storage-under-test.ts";
 import { expect, it } from "vitest";
 import { altered } from "./altered.ts";
 

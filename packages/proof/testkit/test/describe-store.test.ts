@@ -16,27 +16,22 @@ import {
 } from "@lattice/store";
 import {
   checkAmbientUse,
-  checkCommands,
-  checkConvergence,
-  checkDefinition,
   checkDeterminism,
   checkHostileOps,
-  checkIds,
-  checkIndexes,
   checkOpsCount,
-  checkQueries,
-  checkRebuild,
-  checkRevocation,
-  checkSnapshot,
-  checkStreams,
   checkSynchrony,
   checkTables,
   ContractViolation,
   describeStore,
-  storeChecks,
   type StoreSuiteOptions,
   type StoreUnderTest,
 } from "@lattice/testkit";
+import { checkCommands, checkDefinition, checkQueries } from "../src/store/method-checks.ts";
+import { checkConvergence, checkRebuild, checkRevocation, checkSnapshot } from "../src/store/order-checks.ts";
+import { checkIds } from "../src/store/id-checks.ts";
+import { checkIndexes } from "../src/store/index-checks.ts";
+import { checkStreams } from "../src/store/streams/stream-checks.ts";
+import { storeChecks } from "../src/store/describe-store.ts";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { effort } from "../../../../test/harness/effort.ts";

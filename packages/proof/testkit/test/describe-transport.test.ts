@@ -3,7 +3,9 @@
  * files of this folder.
  */
 import type { Channel, Transport } from "@lattice/net";
-import { MemoryNetwork, signerNamed, transportChecks, type TransportUnderTest } from "@lattice/testkit";
+import { MemoryNetwork, signerNamed } from "@lattice/testkit";
+import { transportChecks } from "../src/transport/describe-transport.ts";
+import { type TransportUnderTest } from "../src/transport/transport-nodes.ts";
 import { expect, it } from "vitest";
 import { altered } from "./altered.ts";
 

@@ -8,6 +8,7 @@ async function openOn(carrier: "quic" | "tcp"): Promise<Transport> {
   const transport = await openLibp2pTransport({
     seed: seedNamed(`node ${made++}`),
     listen: [{ host: "127.0.0.1" }],
+    dialsQuic: carrier === "quic",
   });
   const all = transport.addresses.bind(transport);
   return Object.assign(transport, {

@@ -7,13 +7,12 @@ import {
   type LmdbStorageOptions,
   type Storage,
 } from "@lattice/storage";
+import { describeCheckpointedStorage } from "../src/storage/describe-checkpointed-storage.ts";
+import { describeStorage, fuzzRuns } from "@lattice/testkit";
 import {
-  describeCheckpointedStorage,
-  describeStorage,
-  fuzzRuns,
   type CheckpointedStorageUnderTest,
   type StorageUnderTest,
-} from "@lattice/testkit";
+} from "../src/storage/storage-under-test.ts";
 import { suiteDirectory } from "../../../../test/harness/temporary-directory.ts";
 
 const root = suiteDirectory();

@@ -1,5 +1,7 @@
 import { type Message, type RaftTransport, type RaftTransportEvents } from "@lattice/raft";
-import { describeRaftTransport, raftTransportChecks, type RaftTransportUnderTest } from "@lattice/testkit";
+import { describeRaftTransport } from "@lattice/testkit";
+import { raftTransportChecks } from "../src/raft-transport/describe-raft-transport.ts";
+import { type RaftTransportUnderTest } from "../src/raft-transport/raft-transport-under-test.ts";
 import { describe, expect, it } from "vitest";
 import { MemoryRaftNetwork } from "./memory-raft-network.ts";
 

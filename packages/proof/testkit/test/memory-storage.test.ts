@@ -1,5 +1,6 @@
 import type { CheckpointedStorage } from "@lattice/storage";
-import { describeCheckpointedStorage, describeStorage, fuzzRuns, MemoryStorage } from "@lattice/testkit";
+import { describeCheckpointedStorage } from "../src/storage/describe-checkpointed-storage.ts";
+import { describeStorage, fuzzRuns, MemoryStorage } from "@lattice/testkit";
 
 describeStorage("MemoryStorage", {
   open: async (tables) => new MemoryStorage({ tables }),

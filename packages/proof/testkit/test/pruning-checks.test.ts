@@ -1,7 +1,9 @@
 /** Checks that the suite finds wrong hooks for stores with a window, and names them. */
 import { concatBytes, ID_BYTES, utf8 } from "@lattice/model";
 import type { Op, StateReader, StoreType } from "@lattice/store";
-import { checkCheckpoints, checkObsoleteRows, MemoryReplica, storeChecks } from "@lattice/testkit";
+import { checkCheckpoints, checkObsoleteRows } from "../src/store/pruning-checks.ts";
+import { MemoryReplica } from "@lattice/testkit";
+import { storeChecks } from "../src/store/describe-store.ts";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { notes, type Note } from "./notes.ts";

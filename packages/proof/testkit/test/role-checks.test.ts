@@ -1,7 +1,9 @@
 /** Checks that the suite finds store types that mishandle roles, cuts or `undo`. */
 import { toHex, utf8 } from "@lattice/model";
 import { Refusal, type Op, type StateTx, type StoreType } from "@lattice/store";
-import { checkRoles, checkUndo, MemoryReplica, storeChecks } from "@lattice/testkit";
+import { checkRoles, checkUndo } from "../src/store/role-checks.ts";
+import { MemoryReplica } from "@lattice/testkit";
+import { storeChecks } from "../src/store/describe-store.ts";
 import { expect, it } from "vitest";
 import { anyNote, applyNote, notes, type Note } from "./notes.ts";
 

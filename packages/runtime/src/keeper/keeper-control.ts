@@ -2,17 +2,18 @@
  * Lets the operator's commands, such as suspending a customer, reach a keeper that runs in another process.
  * `serveControl` is the keeper's end, and `reachKeeper` the command's.
  *
- * They talk HTTP over a socket in the keeper's directory. A call is a POST to `/<operation>` with its arguments as a
- * JSON array, and gets an `Answer`, always with status 200. There is no password: only the keeper's user may use the
+ * They talk HTTP over a socket in the keeper's directory. A call is a POST to `/<version>/<operation>` with its
+ * arguments as a JSON array, and gets an `Answer`, always with status 200. There is no password: only the keeper's user may use the
  * socket.
  */
 import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { createServer, request, type IncomingMessage } from "node:http";
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { json } from "node:stream/consumers";
 import { isErrorCode, LatticeError, systemErrorName } from "@lattice/model";
-import { checkedSocketPath, system } from "@lattice/system";
+import { VERSION } from "@lattice/model/internal/version";
+import { system } from "@lattice/system";
 import type { KeeperOperations } from "./keeper-operations.ts";
 
 const CONTROL_SOCKET = "keeper.sock";
@@ -28,15 +29,18 @@ interface Answer {
 
 /** The caller must hold the lock of the directory. Resolves with a function that stops serving. */
 export async function serveControl(directory: string, operations: KeeperOperations): Promise<() => void> {
-  const path = socketPathIn(directory);
+  const path = resolve(directory, CONTROL_SOCKET);
+  // Node deletes the socket by this path when the server closes, so it must stay valid until then.
+  const short = system.shortPath(path);
   const server = createServer((incoming, response) => {
     void answerCall(incoming, operations).then((answer) => response.end(JSON.stringify(answer)));
   });
   const listen = async (address: string): Promise<void> => {
-    await once(server.listen(address), "listening");
+    await once(server.listen({ path: address, exclusive: true }), "listening");
   };
   const close = (): void => {
     server.close().closeAllConnections();
+    short[Symbol.dispose]();
     rmSync(path, { force: true });
   };
 
@@ -44,7 +48,7 @@ export async function serveControl(directory: string, operations: KeeperOperatio
   rmSync(path, { force: true });
   // `createSocket` binds in place, and makes the socket private afterwards. Binding in a new private folder, as a node
   // does, would need a free block of the disk, and an operator needs these commands most when the disk is full.
-  await system.createSocket(path, listen).catch((error: unknown) => {
+  await system.createSocket(short.path, listen).catch((error: unknown) => {
     close();
     throw error;
   });
@@ -56,12 +60,17 @@ export async function serveControl(directory: string, operations: KeeperOperatio
 /** Never rejects. */
 async function answerCall(incoming: IncomingMessage, operations: KeeperOperations): Promise<Answer> {
   try {
-    const name = incoming.url!.slice("/".length);
-    const args = (await json(incoming)) as unknown[];
-    // An unknown name comes from a command of a newer release. `hasOwn` also keeps inherited names, such as
-    // `constructor`, from being called.
+    const [, version, name = ""] = incoming.url!.split("/");
+    if (version !== VERSION)
+      throw new LatticeError(
+        "failed-precondition",
+        `the running keeper is Lattice ${VERSION}, and this program has another version: run both with the same one`,
+      );
+    // JSON has written null for an argument that was undefined.
+    const args = ((await json(incoming)) as unknown[]).map((each) => each ?? undefined);
+    // `hasOwn` keeps inherited names, such as `constructor`, from being called.
     if (!Object.hasOwn(operations, name))
-      throw new LatticeError("unimplemented", "the keeper is older than this command: restart it");
+      throw new LatticeError("unimplemented", `no operation named "${name}"`);
     const result = await (operations[name as OperationName] as (...given: unknown[]) => unknown)(...args);
     return { result };
   } catch (error) {
@@ -96,11 +105,12 @@ async function callKeeper(
   name: OperationName,
   args: readonly unknown[],
 ): Promise<unknown> {
+  using short = system.shortPath(resolve(directory, CONTROL_SOCKET));
   const outgoing = request({
     // On Windows, the file only names a pipe.
-    socketPath: system.socketAddress(socketPathIn(directory)),
+    socketPath: system.socketAddress(short.path),
     method: "POST",
-    path: `/${name}`,
+    path: `/${VERSION}/${name}`,
     // Each call has its own connection, which ends with it.
     agent: false,
   });
@@ -130,9 +140,4 @@ function explainNoAnswer(directory: string, cause: unknown): LatticeError {
       { cause },
     );
   return new LatticeError("unavailable", `no keeper runs in ${directory}: start it first`, { cause });
-}
-
-/** Throws if the path is too long for a socket. */
-function socketPathIn(directory: string): string {
-  return checkedSocketPath(join(directory, CONTROL_SOCKET));
 }

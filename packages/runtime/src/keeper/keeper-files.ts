@@ -8,8 +8,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFile, type KeeperAddress } from "@lattice/keeper";
-import { advice, fromHex, LatticeError, reason, toHex, type PubKey } from "@lattice/model";
-import { claimDirectory, type ClaimedDirectory } from "@lattice/storage";
+import { fromHex, LatticeError, toHex, type PubKey } from "@lattice/model";
+import { claimDirectory, refuseOthersDirectory, type ClaimedDirectory } from "@lattice/storage";
 import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
 
 /** The private key that signs tokens. A service that signs people up needs only this and `ADDRESS_FILE`. */
@@ -24,14 +24,7 @@ export const KEYS_FILE = "keys.json";
  * their copy and the address if they were created meanwhile. That cleans up after a failed start, in its backup too.
  */
 export function lockKeeperDirectory(directory: string): ClaimedDirectory {
-  // A node has `meta.db` at the top of its directory. A keeper has one only within each team.
-  const belongsToNode = existsSync(join(directory, "meta.db"));
-  if (belongsToNode)
-    throw new LatticeError(
-      "failed-precondition",
-      reason`${directory} belongs to a node, and a keeper needs its own: ${advice("other-directory", "choose another directory")}`,
-    );
-
+  refuseOthersDirectory(directory, { owner: "a keeper" });
   const contents = [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE, ADDRESS_FILE, KEYS_FILE, `${KEYS_FILE}.spare`];
   return claimDirectory({ directory, lock: "lattice.lock", whatToDo: "stop it first", contents });
 }

@@ -19,7 +19,7 @@ import {
 } from "@lattice/http/metrics";
 import type { KeeperFigures, PushFigures } from "@lattice/keeper";
 import { LatticeError, systemErrorName } from "@lattice/model";
-import { VERSION } from "../version.ts";
+import { VERSION } from "@lattice/model/internal/version";
 import type { Backend } from "./backend.ts";
 import type { KeeperLoad } from "./load/keeper-load.ts";
 
@@ -53,7 +53,7 @@ export async function serveKeeperMetrics(
     server.close().closeAllConnections();
   };
 
-  await once(server.listen(port, host), "listening").catch((cause: unknown) => {
+  await once(server.listen({ host, port, exclusive: true }), "listening").catch((cause: unknown) => {
     close();
     const why = systemErrorName(cause);
     const text = `cannot serve metrics on ${host}:${port} (${why}): choose another address`;

@@ -15,7 +15,7 @@ import {
   type Limits,
   type TeamProblem,
 } from "@lattice/keeper";
-import { checkOptions, equalBytes, LatticeError } from "@lattice/model";
+import { checkCalls, equalBytes, LatticeError, type CallRules } from "@lattice/model";
 import type { Backend } from "./backend.ts";
 import { repairAddress } from "./keeper-files.ts";
 import { keptTeamOf, type KeptTeam } from "./keeper-teams.ts";
@@ -57,7 +57,7 @@ export function operationsOf(
 ): KeeperOperations {
   const { keeper } = backend;
   const { operator } = keeper;
-  return {
+  const operations: KeeperOperations = {
     accounts: (name) => operator.accounts(name),
     async teams() {
       const teams: KeptTeam[] = [];
@@ -65,7 +65,6 @@ export function operationsOf(
       return teams;
     },
     async setLimits(account, limits) {
-      checkOptions("setLimits", limits, { quotaBytes: "number?", teamCountMax: "number?" });
       // The result is dropped because it has defaults, and a limit that is not given must stay as it is.
       checkedLimits(limits);
       await operator.setLimits(account, limits);
@@ -91,7 +90,27 @@ export function operationsOf(
     // with its own advice.
     backUp: () => backend.backUp(),
   };
+  return checkCalls("", operations, OPERATION_RULES);
 }
+
+const ACCOUNT = "the account: string";
+
+const OPERATION_RULES: CallRules<KeeperOperations> = {
+  rejecting: {
+    accounts: ["the account: string?"],
+    teams: [],
+    setLimits: [ACCOUNT, { quotaBytes: "number?", teamCountMax: "number?" }],
+    suspend: [ACCOUNT],
+    resume: [ACCOUNT],
+    deleteAccount: [ACCOUNT],
+    deleteTeam: [ACCOUNT, "the id of the team: string"],
+    revoke: ["the token or account: string"],
+    unfinished: [ACCOUNT, "the deleted teams: array?"],
+    verify: [],
+    backUp: [],
+  },
+  throwing: {},
+};
 
 /** A text that is not a token is taken as the name of an account. */
 function grantOrAccountIn(text: string, { identity }: KeeperAddress): Grant | { account: string } {

@@ -26,9 +26,9 @@ export interface KeeperTokenOptions {
   readonly dataDirectory: string;
   /** All teams that are added with tokens of one account share its limits. The latest token that is used sets them. */
   readonly account: string;
-  /** How much all teams of the account may store together. Default: 1 GiB. */
+  /** How much all teams of the customer may store together. Default: 1 GiB. */
   readonly quotaBytes?: number;
-  /** How many teams the account may have. Default: 10. */
+  /** How many teams the customer may have. Default: 10. */
   readonly teamCountMax?: number;
   /** How long the token can add teams. The teams stay afterwards. Default: 30 days. */
   readonly expiresInMs?: number;
@@ -72,7 +72,7 @@ export function keeperAddress(dataDirectory: string): string {
 
 export function assertAccountName(account: string): void {
   if (!ACCOUNT_NAME.test(account))
-    throw new LatticeError("invalid-argument", "an account needs a name of 1 to 64 characters, in one line");
+    throw new LatticeError("invalid-argument", "a customer needs a name of 1 to 64 characters, in one line");
 }
 
 type Limits = Pick<KeeperTokenOptions, "quotaBytes" | "teamCountMax">;

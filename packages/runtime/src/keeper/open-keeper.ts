@@ -32,13 +32,14 @@ import {
   type Reason,
   type Wording,
 } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
 import { DAY_MS } from "@lattice/model/internal/time-units";
 import type { NetworkOptions } from "../network/open-transport.ts";
 import { OpenedParts } from "../opened-parts.ts";
-import { VERSION } from "../version.ts";
+import { checkNetworkOptions, NETWORK_RULES } from "../runtime-options.ts";
 import type { Backend, BackendOptions, StartBackend } from "./backend.ts";
 import { directoryBackend } from "./directory-backend.ts";
-import type { FleetOptions } from "./fleet/fleet-options.ts";
+import { ENGINE_RULES, type FleetOptions } from "./fleet/fleet-options.ts";
 import { serveControl } from "./keeper-control.ts";
 import { lockKeeperDirectory, writeAddress } from "./keeper-files.ts";
 import { loadKeys, sealKeys, type KeeperKeys } from "./keeper-keys.ts";
@@ -175,7 +176,7 @@ async function start(
   // This closer is added last, so its line comes before all else that a stop logs.
   opened.add(() => log?.("info", "keeper stops"));
 
-  const close = (): Promise<void> => opened.close();
+  const close = opened.checkedClose;
   return {
     ...operations,
     identity,
@@ -226,7 +227,6 @@ async function serveTeams(
     checkEveryMs,
     relayQuotaBytes,
     push,
-    version: VERSION,
   };
   const backend = await startBackend(keeperOptions, keys);
   const stopWatchingLoad = load.watch(backend.keeper);
@@ -284,29 +284,26 @@ async function serveOperator(
 function checkKeeperOptions(options: OpenKeeperOptions): void {
   checkOptions("openKeeper", options, {
     dataDirectory: "string",
-    listen: "array?",
-    announce: "array?",
+    ...NETWORK_RULES,
     trustProxy: "array?",
     allow: "array?",
     quotaBytes: "number?",
     teamCountMax: "number?",
     backupDirectory: "string?",
-    fleet: "object?",
-    push: "object?",
-    metrics: "object?",
+    fleet: { ...ENGINE_RULES, peer: { host: "string", port: "number" }, undoTokenKey: "string?" },
+    push: { contact: "string", hosts: "array?" },
+    metrics: { host: "string?", port: "number" },
     idleMs: "number?",
     checkEveryMs: "number?",
-    relayQuotaBytes: "number?",
     log: "function?",
+    wording: "object?",
   });
+  checkNetworkOptions("openKeeper", options);
 
   const { dataDirectory, backupDirectory, push, checkEveryMs = DAY_MS } = options;
-  if (push !== undefined) {
-    checkOptions("openKeeper: push", push, { contact: "string", hosts: "array?" });
-    checkPushOptions(push);
-  }
+  if (push !== undefined) checkPushOptions(push);
   // A fleet looks at an idle team only once a day, so it could not keep a shorter period.
-  if (Number.isNaN(checkEveryMs) || checkEveryMs < DAY_MS)
+  if (checkEveryMs < DAY_MS)
     throw new LatticeError("invalid-argument", `checkEveryMs must be at least a day, which is ${DAY_MS}`);
   if (backupDirectory !== undefined && resolve(backupDirectory) === resolve(dataDirectory))
     throw new LatticeError("invalid-argument", "the backup needs another directory than the data");

@@ -1,4 +1,5 @@
 /** Chooses the root store that a folder stands for, if the caller names none. */
+import { isUntouched } from "@lattice/handle/host";
 import { idText, type LatticeError } from "@lattice/model";
 import type { Entry, Node } from "@lattice/node";
 
@@ -12,22 +13,17 @@ export function chooseRoot(
   roots: readonly Entry[],
   several: (ids: readonly string[]) => LatticeError,
 ): Entry | undefined {
-  const meant = withoutUntouched(node, roots);
+  // A store that the node leaves stays on disk for a while, and gives way to any other, such as its copy.
+  const staying = roots.filter(({ row }) => row.leaving === undefined);
+  const meant = withoutUntouched(node, staying.length > 0 ? staying : roots);
   const alive = meant.filter((entry) => !node.lifecycle.hasMoved(entry));
   if (alive.length > 1) throw several(alive.map(({ row }) => idText(row.id)));
   return alive[0] ?? meant[0];
 }
 
-/** Earlier releases made an empty map beside a store of the kernel. It does not count beside a store that was used. */
-export function withoutUntouched(node: Node, roots: readonly Entry[]): readonly Entry[] {
-  const isUsed = (entry: Entry): boolean =>
-    node.lifecycle.closureOf(entry) !== undefined || !node.hasNoData(entry);
-  if (roots.length < 2 || !roots.some(isUsed)) return roots;
-  return roots.filter((entry) => isUsed(entry) || !isBare(node, entry));
-}
-
-function isBare(node: Node, entry: Entry): boolean {
-  const { store, row } = entry;
-  const isAlone = store?.system.memberCount() === 1 && store.system.children().length === 0;
-  return isAlone && row.isEncrypted !== true && node.storeName(entry) === "";
+/** An untouched store gives way to one that was joined. If it has no name, it gives way to any that was used. */
+function withoutUntouched(node: Node, roots: readonly Entry[]): readonly Entry[] {
+  if (roots.length < 2 || roots.every((entry) => isUntouched(node, entry))) return roots;
+  const hasJoined = roots.some(({ row }) => row.inviter !== undefined);
+  return roots.filter((entry) => !isUntouched(node, entry) || (!hasJoined && node.storeName(entry) !== ""));
 }

@@ -1,10 +1,20 @@
 /** Finds, creates or joins the one map of a node. */
-import { createRoot, joinWithPhrase, membershipOf, usePhrase, withRemoval } from "@lattice/handle/host";
+import {
+  createRoot,
+  DEVICE_WORDS,
+  fetchData,
+  isUntouched,
+  joinWithPhrase,
+  membershipOf,
+  usePhrase,
+  withRemoval,
+} from "@lattice/handle/host";
 import { kvstore } from "@lattice/kvstore";
 import { equalBytes, idText, LatticeError, type Reason } from "@lattice/model";
 import { genesisOfInvite, type Entry, type Node } from "@lattice/node";
 import type { KernelStore } from "../take-kernel-store.ts";
-import { chooseRoot, rootsOf, withoutUntouched } from "./choose-root.ts";
+import { chooseRoot, rootsOf } from "./choose-root.ts";
+import { giveWay } from "./give-way.ts";
 import { keeperChoiceOf, unusedKeeperWarnings, type KeeperNames } from "./keeper-names.ts";
 import { followMoves, unfinishedMoveWarnings } from "./moves.ts";
 
@@ -22,7 +32,7 @@ export interface FoundMap {
   readonly warnings: readonly Reason[];
 }
 
-/** Throws what `findMap` would throw once a node had taken this store, which cannot be undone. */
+/** Throws what `findMap` would throw for this store, before a node leaves its files in the folder. */
 export function checkKernelStore(store: KernelStore, request: MapRequest): void {
   const { folder, invite } = request;
   const hasKeeper = keeperChoiceOf(request) !== undefined;
@@ -38,6 +48,8 @@ export async function findMap(node: Node, request: MapRequest): Promise<FoundMap
   const [found, ofJoin = []] =
     invite === undefined ? [await ownMap(node, request)] : await invitedMap(node, { ...request, invite });
   const entry = followMoves(node, found, folder);
+  // An invite does not say which type its team has.
+  if (entry.row.type !== kvstore.type) throw notAMap(folder, entry.row.type);
   const id = idText(entry.row.id);
   const warnings = [
     ...ofJoin,
@@ -81,23 +93,43 @@ function unfinishedCopyWarnings(node: Node, { store }: Entry): Reason[] {
 
 async function invitedMap(
   node: Node,
-  { folder, invite, phrase, signal = new AbortController().signal }: MapRequest & { invite: string },
+  request: MapRequest & { invite: string },
 ): Promise<[Entry, readonly Reason[] | undefined]> {
-  let warnings: readonly Reason[] | undefined;
+  const { folder, invite } = request;
   const known = node.storeOfInvite(invite);
-  if (
-    known === undefined &&
-    withoutUntouched(node, mapsOf(node)).some((map) => !node.lifecycle.hasMoved(map))
-  )
+  const others = mapsOf(node).filter((map) => map.row !== known?.row && !node.lifecycle.hasMoved(map));
+  const untouched = others.filter((map) => isUntouched(node, map));
+  if (known === undefined && untouched.length < others.length) throw anotherMap(folder);
+
+  const warnings = await joinUnlessMember(node, request);
+  const joined = node.storeOfInvite(invite)!;
+  for (const map of untouched) {
+    if ((await giveWay(node, map)) || known !== undefined) continue;
+    // A write that has come during the join counts like an earlier one. The new copy goes only if a member has all of it.
+    await node.forget(joined);
     throw anotherMap(folder);
+  }
+  return [joined, warnings];
+}
+
+/** Returns the warnings of the join. */
+async function joinUnlessMember(
+  node: Node,
+  { invite, phrase, signal = new AbortController().signal }: MapRequest & { invite: string },
+): Promise<readonly Reason[] | undefined> {
+  const known = node.storeOfInvite(invite);
+  let warnings: readonly Reason[] | undefined;
+  const isNewMember = (await membershipOf({ node }, invite, signal)) !== "member";
   try {
-    if ((await membershipOf({ node }, invite, signal)) !== "member")
+    if (isNewMember)
       for await (const step of joinWithPhrase(node, invite, { phrase, signal, sparesInvite: true }))
         warnings = step.warnings;
   } catch (error) {
     throw withRemoval(node, known, LatticeError.from(error));
   }
-  return [node.storeOfInvite(invite)!, warnings];
+  const id = idText(node.storeOfInvite(invite)!.row.id);
+  await fetchData({ node, words: DEVICE_WORDS }, id, { isNewMember, signal });
+  return warnings;
 }
 
 function anotherMap(folder: string): LatticeError {

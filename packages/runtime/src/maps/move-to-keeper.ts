@@ -1,8 +1,8 @@
 /** Gives a map or another plain store in a folder a keeper, in one call. Service. */
 import { problemIn, type Problem } from "@lattice/handle";
-import { checkOptions, kindOf, LatticeError } from "@lattice/model";
+import { checkArguments } from "@lattice/model";
 import { openRuntime } from "../open-runtime.ts";
-import type { RuntimeOptions } from "../runtime-options.ts";
+import { NODE_RULES, type RuntimeOptions } from "../runtime-options.ts";
 import { keeperChoiceOf, type KeeperNames } from "./keeper-names.ts";
 import { moveStore } from "./moves.ts";
 
@@ -31,18 +31,22 @@ export interface Moved {
  * Can be repeated. Needs the folder for itself, and throws as `openRuntime` does.
  */
 export async function moveToKeeper(folder: string, options: MoveOptions): Promise<Moved> {
-  if (typeof folder !== "string")
-    throw new LatticeError(
-      "invalid-argument",
-      `moveToKeeper needs the path of a folder, not ${kindOf(folder)}`,
-    );
-  checkOptions("moveToKeeper", options, {
-    keeper: options?.token === undefined ? "string" : "string?",
-    token: "string?",
-    store: "string?",
-    acceptOffline: "boolean?",
-    acceptIncomplete: "boolean?",
-  });
+  checkArguments(
+    "moveToKeeper",
+    [folder, options],
+    [
+      "the path of the folder: string",
+      {
+        keeper: "string?",
+        token: "string?",
+        store: "string?",
+        acceptOffline: "boolean?",
+        acceptIncomplete: "boolean?",
+        ...NODE_RULES,
+      },
+    ],
+  );
+  if (options?.token === undefined) checkArguments("moveToKeeper", [options?.keeper], ["keeper: string"]);
   const {
     keeper: address,
     token,

@@ -24,6 +24,10 @@ export interface NetworkOptions {
 
 const EVERYWHERE: readonly ListenAddress[] = [{ host: "0.0.0.0" }, { host: "::", isOptional: true }];
 
+export function listeningHosts({ listen = EVERYWHERE }: NetworkOptions): string[] {
+  return [...new Set(listen.map(({ host }) => host))];
+}
+
 /**
  * Whether the transport may start after the first call. It may not if the user has named a host, a port or anything else
  * that can be wrong or taken, because that call must report it.

@@ -33,6 +33,8 @@ export class PendingPreview {
     if (this.#draft === undefined) return;
     const { root, tables } = this.#draft;
     if (!root.hasSameState() || !tables.hasSameState()) return;
+    // The rows are not true for a backup that has taken the place of the files.
+    for (const { store } of [root, tables]) store.assertInPlace();
 
     const entry = node.entryOf(root.store);
     const { departures, lifecycle } = node;

@@ -9,7 +9,7 @@ import { createHash } from "node:crypto";
 import { closeSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { system } from "@lattice/system";
-import { VERSION } from "../version.ts";
+import { VERSION } from "@lattice/model/internal/version";
 
 /** Says where the rows are, and for which files they are true. It has nothing of the team but ids. */
 const INDEX_FILE = "preview.json";
@@ -71,7 +71,7 @@ export function removePreview(folder: string): void {
   }
 }
 
-/** A store deletes the drafts beside its state when it opens. So release 0.5, which knows no previews, deletes this too. */
+/** A store deletes the drafts beside its state when it opens. So a program that opens the store without a node deletes this too. */
 function rowsPath(folder: string, store: string): string {
   return join(folder, "stores", store, "state", "draft-preview.json");
 }

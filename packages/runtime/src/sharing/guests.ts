@@ -7,7 +7,7 @@
  */
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
-import type { Call, ToLeader } from "@lattice/handle";
+import type { Call } from "@lattice/handle";
 import {
   Answers,
   DEVICE_WORDS,
@@ -17,12 +17,15 @@ import {
   type Handler,
 } from "@lattice/handle/host";
 import { LatticeError, toHex } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
 import type { Node } from "@lattice/node";
 import { claimSocket, type SocketClaim } from "@lattice/system";
-import { encodeFrame, readFrames, type ToGuest } from "./frames.ts";
+import { encodeFrame, readFrames, type ToGuest, type ToOwner } from "./frames.ts";
 import { FAREWELL_WAIT_MS, FINISH_WAIT_MS } from "./limits.ts";
+import { savedBy, type SavedWrites } from "./saved-writes.ts";
 
 const OWNER = `process ${process.pid} runs the node of this folder`;
+const OTHER_VERSION = `${OWNER}, with Lattice ${VERSION}: update this program to that version, or stop that process`;
 
 export class Guests {
   readonly #server = createServer((socket) => this.#accept(socket));
@@ -35,6 +38,8 @@ export class Guests {
   #failure: string | undefined;
   /** Whether this program has got the lock. */
   hasBegun = false;
+  /** Runs before a new guest is greeted. */
+  onArrival: (() => void) | undefined;
 
   /** The number of those that are greeted. */
   get count(): number {
@@ -46,17 +51,17 @@ export class Guests {
     this.hasBegun = true;
     if (path === undefined) return;
     this.#claim = await claimSocket(path, async (address) => {
-      await once(this.#server.listen(address), "listening");
+      await once(this.#server.listen({ path: address, exclusive: true }), "listening");
     });
     // A connection that cannot be accepted is tried again by its guest.
     this.#server.on("error", () => undefined);
   }
 
-  /** `more` has calls beside those of handles. */
-  serve(node: Node, more: object): void {
+  /** `more` has calls beside those of handles. `hosts` are those on which the node listens for peers. */
+  serve(node: Node, more: object, hosts: readonly string[]): void {
     const handlerOf = handlersFor(node, more);
     this.#greet = (socket) => {
-      const guest = new Guest(socket, toHex(node.self), handlerOf);
+      const guest = new Guest(socket, { node, hosts, handlerOf });
       guest.warn(this.#failure);
       return guest;
     };
@@ -78,6 +83,11 @@ export class Guests {
     };
   }
 
+  /** Whether a program is connected. After `dismiss`, it waits for the lock. */
+  get hasAny(): boolean {
+    return this.#guests.size > 0;
+  }
+
   /** Precedes the stop of the node. Begins no more calls, and finishes the writes that have begun. */
   async dismiss(): Promise<void> {
     this.#greet = undefined;
@@ -96,6 +106,7 @@ export class Guests {
     socket.on("error", () => undefined);
     socket.once("close", () => void this.#forget(socket));
     this.#guests.set(socket, undefined);
+    this.onArrival?.();
     this.#greetWaiting();
   }
 
@@ -110,20 +121,47 @@ export class Guests {
   }
 }
 
+interface Owner {
+  readonly node: Node;
+  readonly hosts: readonly string[];
+  readonly handlerOf: (call: Call) => Promise<Handler>;
+}
+
 class Guest {
   readonly #socket: Socket;
   readonly #answers: Answers;
   readonly #gone = Promise.withResolvers<void>();
   #isDismissed = false;
+  /** Undefined until the guest has sent its hello. */
+  #version: string | undefined;
 
-  constructor(socket: Socket, identity: string, handlerOf: (call: Call) => Promise<Handler>) {
+  constructor(socket: Socket, { node, hosts, handlerOf }: Owner) {
     this.#socket = socket;
-    this.#answers = new Answers(handlerOf, (message) => this.#send(message));
-    readFrames<ToLeader>(socket, (message) => {
-      // The guest sends an ignored call to the next owner.
-      if (!this.#isDismissed) this.#answers.receive(message);
-    });
-    this.#send({ kind: "hello", identity });
+    const tellingSaved = async (call: Call): Promise<Handler> => {
+      const handler = await handlerOf(call);
+      return async (argument, signal) => {
+        const reply: unknown = await handler(argument, signal);
+        this.#tellSaved(savedBy(node, call));
+        return reply;
+      };
+    };
+    this.#answers = new Answers(
+      async (call) => {
+        if (this.#version !== VERSION) throw new LatticeError("in-use", OTHER_VERSION);
+        return await (call.isWrite ? tellingSaved(call) : handlerOf(call));
+      },
+      (message) => this.#send(message),
+    );
+    readFrames<ToOwner>(
+      socket,
+      (message) => {
+        if (message.kind === "hello") this.#version = message.version;
+        // The guest sends an ignored call to the next owner.
+        else if (!this.#isDismissed) this.#answers.receive(message);
+      },
+      (refusal) => this.#send(refusal),
+    );
+    this.#send({ kind: "hello", version: VERSION, identity: toHex(node.self), hosts });
   }
 
   warn(text: string | undefined): void {
@@ -144,6 +182,14 @@ class Guest {
     await waitAtMost(FAREWELL_WAIT_MS, this.#gone.promise);
   }
 
+  #tellSaved(saved: SavedWrites | undefined): void {
+    if (saved === undefined) return;
+    // The answer follows in this tick, so both frames take one system call.
+    this.#socket.cork();
+    process.nextTick(() => this.#socket.uncork());
+    this.#send({ kind: "saved", ...saved });
+  }
+
   #send(message: ToGuest): void {
     if (this.#socket.writable) this.#socket.write(encodeFrame(message));
   }
@@ -162,8 +208,7 @@ function handlersFor(node: Node, more: object): (call: Call) => Promise<Handler>
   return async (call) => {
     await gate.whenReady(node, call);
     const handler = handlers.get(call.name);
-    if (handler === undefined)
-      throw new LatticeError("unimplemented", `${OWNER}, with an older Lattice: update it, or stop it`);
+    if (handler === undefined) throw new LatticeError("unimplemented", `no call named "${call.name}"`);
     // Code does not travel, so the type that a guest has passed may be missing here.
     const { type } = (call.argument ?? {}) as { type?: unknown };
     if (typeof type === "string" && !node.types.some((known) => known.type === type))

@@ -2,8 +2,10 @@
 import { connect, type Socket } from "node:net";
 import type { Call, ToCaller, ToLeader } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
 import { system } from "@lattice/system";
-import { encodeFrame, readFrames, type ToGuest } from "./frames.ts";
+import { encodeFrame, readFrames, type Hello, type ToGuest } from "./frames.ts";
+import type { SavedWrites } from "./saved-writes.ts";
 
 const UNKNOWN_OUTCOME = new LatticeError(
   "unavailable",
@@ -18,21 +20,29 @@ export class OwnerLink {
   /** The writes that the owner may have begun, by their ids. */
   readonly #writes = new Map<number, Call>();
   #wasAccepted = false;
+  #version: string | undefined;
   /** The key of the node. */
   identity = "";
+  /** Where the node listens for peers. */
+  hosts: readonly string[] = [];
   /** Resolves when the connection has ended, and all writes that must not be sent again have failed. */
   readonly ended: Promise<void>;
   onAnswer: (message: ToCaller) => void = () => undefined;
+  onSaved: (saved: SavedWrites) => void = () => undefined;
 
-  /** Waits while the owner starts or stops. Returns `gone` if it has ended meanwhile, and `absent` if nobody listens. */
+  /**
+   * Waits while the owner starts or stops. Returns `gone` if it has ended meanwhile, `absent` if nobody listens, and
+   * `other-version` if it runs another version of Lattice.
+   */
   static async open(
     path: string,
     signal?: AbortSignal,
     onWarning?: (text: string) => void,
-  ): Promise<OwnerLink | "gone" | "absent"> {
+  ): Promise<OwnerLink | "gone" | "absent" | "other-version"> {
+    using short = system.shortPath(path);
     let address: string;
     try {
-      address = system.socketAddress(path);
+      address = system.socketAddress(short.path);
     } catch (error) {
       // On Windows, the pipe is busy.
       if (LatticeError.from(error).code === "unavailable") return "absent";
@@ -44,8 +54,10 @@ export class OwnerLink {
     signal?.addEventListener("abort", close);
     await Promise.race([link.#hello.promise, link.ended]);
     signal?.removeEventListener("abort", close);
-    if (link.identity !== "") return link;
-    return link.#wasAccepted ? "gone" : "absent";
+    if (link.identity === "") return link.#wasAccepted ? "gone" : "absent";
+    if (link.#version === VERSION) return link;
+    link.close();
+    return "other-version";
   }
 
   private constructor(socket: Socket, onWarning: ((text: string) => void) | undefined) {
@@ -81,12 +93,17 @@ export class OwnerLink {
     switch (message.kind) {
       case "hello":
         this.identity = message.identity;
+        this.hosts = message.hosts;
+        this.#version = message.version;
+        this.#socket.write(encodeFrame({ kind: "hello", version: VERSION } satisfies Hello));
         return this.#hello.resolve();
       case "bye":
         for (const id of this.#writes.keys()) if (!message.unfinished.includes(id)) this.#writes.delete(id);
         return this.close();
       case "warning":
         return this.#onWarning?.(message.text);
+      case "saved":
+        return this.onSaved(message);
       case "done":
       case "failed":
       case "event":

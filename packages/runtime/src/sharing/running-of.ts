@@ -2,6 +2,7 @@
 import type { Running } from "@lattice/handle/host";
 import { LatticeError } from "@lattice/model";
 import type { Owned } from "./enter-folder.ts";
+import { assertInPlace } from "./in-place.ts";
 
 /** A program that has taken over is its own guest. */
 export function runningOf(
@@ -10,6 +11,7 @@ export function runningOf(
 ): Running {
   return {
     ...runtime,
+    assertSaved: (store) => assertInPlace(runtime, store),
     draftPreview: (ids) => preview.draft(runtime.node, ids),
     reserve() {
       if (guests.count > (isOwnGuest ? 1 : 0)) throw sharedError(runtime.dataDirectory);

@@ -6,9 +6,9 @@
 import type { Span as OtelSpan } from "@opentelemetry/api";
 import type { Span, SpanFacts, Tracing } from "@lattice/api";
 import { LatticeError } from "@lattice/model";
+import { VERSION } from "@lattice/model/internal/version";
 import { foregroundTimers, waitAtMost } from "@lattice/model/internal/waiting";
 import type * as Sdk from "@opentelemetry/sdk-trace";
-import { VERSION } from "../version.ts";
 
 const CLOSE_WAIT_MS = 2_000;
 

@@ -1,9 +1,18 @@
 /** A node in a directory that `openStore` of the kernel has made. */
 import { existsSync, linkSync, mkdirSync, readdirSync, renameSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { admit, idText, openStore, placeIdentitySeed, storePaths, syncStores } from "@lattice/kernel";
+import {
+  admit,
+  beginCopy,
+  idText,
+  openStore,
+  placeIdentitySeed,
+  storePaths,
+  syncStores,
+} from "@lattice/kernel";
 import { kvstore, mapOf } from "@lattice/kvstore";
-import { signerFromSeed, systemRandom } from "@lattice/model";
+import { signerFromSeed, systemRandom, utf8 } from "@lattice/model";
+import { openLmdbStorage } from "@lattice/storage";
 import { expect, onTestFinished, test } from "vitest";
 import { until } from "../../../../test/harness/until.ts";
 import { folderDevice, moveToKeeper, openMap, openRuntime, type OpenMapOptions } from "../../src/index.ts";
@@ -55,7 +64,6 @@ test("a copy that has never synced gets its content over the network", async () 
     await using empty = await open(other);
     expect(empty.joinProblems).toMatchObject([{ text: expect.stringContaining("link() as the invite") }]);
   }
-  await expect(openStore({ directory: other, type: kvstore })).rejects.toThrow("link() as the invite");
   const phone = await open(other, { invite: await (await open(directory)).link() });
   expect(phone.joinProblems).not.toContainEqual(
     expect.objectContaining({ text: expect.stringContaining("incomplete") }),
@@ -88,13 +96,62 @@ test("options that do not fit leave the store to the kernel", async () => {
   expect(await mapOf(again.methods).get("city")).toBe("Bern");
 });
 
-test("the kernel refuses the folder of a node", async () => {
+test("the kernel and a node take turns, and a node that only reads adds no write", async () => {
+  const { directory, store } = await kernelMap();
+  const { wseq } = store.log.head;
+  await store.close();
+  await (await openRuntime({ ...LOCAL, dataDirectory: directory })).close();
+  await (await folderDevice(directory, LOCAL).open(undefined, { type: kvstore })).close();
+  {
+    await using map = await open(directory);
+    expect(await map.get("city")).toBe("Bern");
+    await expect(openStore({ directory, type: kvstore })).rejects.toMatchObject({ code: "in-use" });
+  }
+  {
+    await using again = await openStore({ directory, type: kvstore });
+    expect(again.log.head.wseq).toBe(wseq);
+    await mapOf(again.methods).set("city", "Basel");
+    await expect(open(directory)).rejects.toMatchObject({ code: "in-use" });
+  }
+  {
+    await using map = await open(directory);
+    await map.set("former", (await map.get("city"))!);
+  }
+  await using last = await openStore({ directory, type: kvstore });
+  expect(await mapOf(last.methods).get("former")).toBe("Basel");
+});
+
+test("the kernel refuses the folder of a node that has no store of the kernel", async () => {
+  const directory = dataDirectory();
+  await (await open(directory)).close();
+  await expect(openStore({ directory, type: kvstore })).rejects.toThrow("belongs to a node: open");
+});
+
+test("deleting the store leaves the node's other files", async () => {
+  const { directory, store, id } = await kernelMap();
+  await store.close();
+  const options = { ...LOCAL, dataDirectory: directory };
+  {
+    await using runtime = await openRuntime(options);
+    await runtime.client.store.create({ name: "other" });
+    await runtime.client.store.destroy({ store: id });
+    await runtime.client.store.delete({ store: id, force: true });
+  }
+  expect(existsSync(storePaths(directory).log)).toBe(false);
+  await using runtime = await openRuntime(options);
+  expect([runtime.node.self, (await runtime.client.store.list({})).stores]).toMatchObject([
+    store.author,
+    [{ name: "other" }],
+  ]);
+});
+
+test("a node starts with a damaged log, and names the problem", async () => {
   const { directory, store } = await kernelMap();
   await store.close();
-  for (const folder of [directory, dataDirectory()]) {
-    await (await open(folder)).close();
-    await expect(openStore({ directory: folder, type: kvstore })).rejects.toThrow("belongs to a node: open");
-  }
+  await (await open(directory)).close();
+  writeFileSync(storePaths(directory).log, "not a log".repeat(4_000));
+  await using runtime = await openRuntime({ ...LOCAL, dataDirectory: directory });
+  expect((await runtime.client.store.list({})).stores[0]!.problem).toContain("log.db");
 });
 
 test("a store of another type waits for that, and no map hides it", async () => {
@@ -167,20 +224,37 @@ test("a node with data of its own leaves the store to the kernel, as earlier rel
   expect([await mapOf(beside.methods).get("city"), await map.get("city")]).toEqual(["Bern", "Basel"]);
 });
 
-test("after a crash before the last step, the kernel goes on, and so does the node", async () => {
+test("a log that release 0.6 has given a second name stays one log", async () => {
   const { directory, store, id } = await kernelMap();
   await store.close();
-  await (await openRuntime({ ...LOCAL, dataDirectory: directory })).close();
-  const from = storePaths(directory);
   const to = storePaths(join(directory, "stores", id));
-  renameSync(from.log, `${from.log}.placeholder.db`);
-  linkSync(to.log, from.log);
-  expect(existsSync(from.state)).toBe(false);
+  mkdirSync(dirname(to.log), { recursive: true });
+  linkSync(storePaths(directory).log, to.log);
   {
-    await using again = await openStore({ directory, type: kvstore });
-    await mapOf(again.methods).set("city", "Basel");
+    await using map = await open(directory);
+    await map.set("city", "Basel");
   }
-  expect(await (await open(directory)).get("city")).toBe("Basel");
+  expect(existsSync(to.log)).toBe(false);
+  await using again = await openStore({ directory, type: kvstore });
+  expect(await mapOf(again.methods).get("city")).toBe("Basel");
+});
+
+test("a store that release 0.6 has moved opens in the node, and the kernel begins no second log", async () => {
+  const { directory, store, id } = await kernelMap();
+  await store.close();
+  await (await open(directory)).close();
+  for (const name of ["intentions", "state"])
+    renameSync(join(directory, name), join(directory, "stores", id, name));
+  mkdirSync(join(directory, "intentions"));
+  const placeholder = openLmdbStorage({
+    path: storePaths(directory).log,
+    tables: ["meta"],
+    durability: "journal",
+  });
+  placeholder.transaction((table) => table("meta").put(utf8("format"), utf8("node")));
+  await placeholder.close();
+  expect(await (await open(directory)).get("city")).toBe("Bern");
+  await expect(openStore({ directory, type: kvstore })).rejects.toThrow("belongs to a node: open");
 });
 
 test("another copy of the store in the node is not replaced", async () => {
@@ -190,4 +264,15 @@ test("another copy of the store in the node is not replaced", async () => {
   mkdirSync(dirname(log), { recursive: true });
   writeFileSync(log, "another copy");
   await expect(open(directory)).rejects.toThrow("two copies of one store");
+});
+
+test("an unfinished copy is refused, and stays as it is", async () => {
+  const { store } = await kernelMap();
+  const directory = dataDirectory();
+  const copy = beginCopy({ directory, type: kvstore });
+  const { intention, signature } = store.history.genesis;
+  await (await copy.open({ body: intention.body, signature })).close();
+  const before = readdirSync(directory);
+  await expect(open(directory)).rejects.toThrow("unfinished copy of a store: call copyStore again");
+  expect(readdirSync(directory)).toEqual(before);
 });

@@ -1,4 +1,5 @@
 /** Maps with a real keeper. */
+import { randomBytes } from "node:crypto";
 import { cpSync } from "node:fs";
 import { methodsOfStore } from "@lattice/api";
 import { kvstore, KvStoreClient, mapOf } from "@lattice/kvstore";
@@ -19,12 +20,12 @@ async function open(folder: string, options: OpenMapOptions = {}) {
   return map;
 }
 
-async function startKeeper() {
+async function startKeeper(limits: { quotaBytes?: number } = {}) {
   const folder = dataDirectory();
   const listen = [{ host: "127.0.0.1", port: 0 }];
   const running = await openKeeper({ dataDirectory: folder, listen, browsers: false });
   onTestFinished(() => running.close());
-  return { running, keeper: keeperToken({ dataDirectory: folder, account: "maps" }) };
+  return { running, keeper: keeperToken({ dataDirectory: folder, account: "maps", ...limits }) };
 }
 
 async function plainMap(): Promise<string> {
@@ -55,6 +56,29 @@ describe("a map with a keeper", () => {
     const again = await open(laptop, { keeper });
     await again.synced();
     expect([again.id, await again.get("from")]).toEqual([first.id, "phone"]);
+  });
+
+  test("warns at the close that a full keeper has refused its writes", async () => {
+    const { keeper } = await startKeeper({ quotaBytes: 1 << 20 });
+    const folder = dataDirectory();
+    const emitWarning = vi.spyOn(process, "emitWarning").mockReturnValue();
+    onTestFinished(() => emitWarning.mockRestore());
+    await using taken = await open(folder, { keeper });
+    await taken.set("key", "taken");
+    await taken.close();
+    expect(emitWarning.mock.calls).toEqual([]);
+
+    const map = await open(folder);
+    for (let count = 0; count < 12; count++) await map.set(`k${count}`, randomBytes(400_000));
+    await until(async () => expect(JSON.stringify((await map.status()).warnings)).toContain("quota is full"));
+    await map.set("key", "refused");
+    await map.close();
+    expect(emitWarning.mock.calls).toEqual([
+      [
+        expect.stringMatching(/^writes are saved here, not synced: keeper .* its quota is full/),
+        "LatticeWarning",
+      ],
+    ]);
   });
 
   test("counts only new writes as unsent when its only member writes before it connects", async () => {

@@ -251,3 +251,33 @@ test("a watch of a guest gets more events than its window has", async () => {
   for (let count = 0; count < 600; count++) await owner.set(`${count}`, "");
   await until(() => expect(keys.size).toBe(600));
 });
+
+test("a listen that is narrower than that of the running node is not ignored in silence", async () => {
+  const folder = dataDirectory();
+  const owner = await open(folder, { listen: [{ host: "127.0.0.1" }] });
+  const warnings: string[] = [];
+  const log = (level: string, text: string): void => void (level === "error" && warnings.push(text));
+  for (const host of ["127.0.0.1", "localhost", "0.0.0.0"])
+    await (await open(folder, { listen: [{ host }], log })).close();
+  expect(warnings).toEqual([]);
+  await open(folder, { listen: [], log });
+  expect(warnings).toEqual([expect.stringMatching(/^listen does not apply.* listens on 127\.0\.0\.1: /)]);
+  await owner.close();
+});
+
+test("a program cannot open its own folder again with a listen that would not hide it", async () => {
+  const folder = dataDirectory();
+  // The node only claims this host, so that the test opens no port to the network.
+  const serve = vi.spyOn(Guests.prototype, "serve");
+  serve.mockImplementation(function (this: Guests, node, more) {
+    serve.mockRestore();
+    this.serve(node, more, ["0.0.0.0"]);
+  });
+  await open(folder);
+  const refusal = {
+    code: "failed-precondition",
+    message: expect.stringContaining("listens on 0.0.0.0: pass"),
+  };
+  await expect(open(folder, LOOPBACK)).rejects.toMatchObject(refusal);
+  await expect(folderDevice(folder, LOOPBACK).open(undefined, type)).rejects.toMatchObject(refusal);
+});

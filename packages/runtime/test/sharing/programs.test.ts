@@ -197,10 +197,13 @@ test("the owner finishes the write of a guest that was killed, and goes on", asy
 
 describe("a guest that cannot take over", () => {
   test("does not create a deleted folder again", async () => {
-    const { folder, owner, guest } = await ownerAndGuest();
+    const folder = dataDirectory();
+    const owner = await Program.withMap(folder);
+    const guest = await openMap(folder, OFFLINE);
     rmSync(folder, { recursive: true });
     await owner.kill();
     await expect(guest.get("key")).rejects.toThrow("was deleted or replaced");
+    await expect(guest.close()).rejects.toMatchObject({ code: "failed-precondition" });
     expect(existsSync(folder)).toBe(false);
   });
 

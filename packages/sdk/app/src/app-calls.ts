@@ -7,10 +7,10 @@
  * that the device has, with `?team=ID`.
  */
 import { peekInvite, takeInvite, usingLink } from "#device";
-import type { JoinProgress } from "@lattice/handle";
-import { checkOptions, LatticeError } from "@lattice/model";
+import { checkArguments, LatticeError } from "@lattice/model";
 import { withCalls } from "./account/device-calls.ts";
 import { firstTeam } from "./account/watch-account.ts";
+import { CREATE_RULES } from "./app-rules.ts";
 import type { CreateOptions, JoinOptions, NewTeamOptions, OpenOptions, ResumeOptions } from "./app.ts";
 import { rememberTeam } from "./devices/last-team.ts";
 import { peekTeam, replaceTeamInAddress } from "./devices/team-address.ts";
@@ -41,9 +41,8 @@ export async function start(
   if (invite === undefined) return await resumeAddressed(app, options);
 
   const team = await join(app, invite, options).catch(async (error: unknown) => {
-    // An app that retries has chosen to wait for this invite, so it stays in the address. The `?.` is for a caller
-    // without types that passes null, which `join` has just refused.
-    if (!options?.onRetry) await dropInviteIfInTeam(app, options);
+    // An app that retries has chosen to wait for this invite, so it stays in the address.
+    if (!options.onRetry) await dropInviteIfInTeam(app, options);
     throw error;
   });
   // The invite has won, so a reload must not return to a team that the address named beside it.
@@ -81,7 +80,6 @@ export async function resume(
   app: AppContext,
   choices: ResumeOptions & { readonly invite?: string | undefined },
 ): Promise<Team | undefined> {
-  checkOptions("an app", choices, { invite: "string?", remember: "boolean?" });
   const { invite, ...options } = choices;
   if (invite !== undefined) return await usingLink(invite, () => resumeInvited(app, invite, options));
 
@@ -130,20 +128,13 @@ async function resumeInvited(
   const { device } = await app.teamOptions(options);
   // The team opens inside `withCalls`, so that the node does not stop in between.
   return await withCalls(device, async (calls) => {
-    const store = await calls
-      .request("findInvited", invite, { signal: options.signal })
-      .catch((error: unknown) => {
-        // The node may run in a tab of an older release, which lacks this call. The result is then undefined, and the
-        // app goes on to `join`, which opens the team of a member too.
-        if (LatticeError.from(error).code !== "unimplemented") throw error;
-      });
+    const store = await calls.request("findInvited", invite, { signal: options.signal });
     // A member who follows an invite chooses its team, as with `join`.
     return store ? await resume(app, { remember: true, ...options, store }) : undefined;
   });
 }
 
 export async function join(app: AppContext, invite: string, options: JoinOptions): Promise<Team> {
-  checkOptions("join", options, { onProgress: "function?", onRetry: "function?" });
   return await usingLink(invite, () => withRetries(options, () => joinOnce(app, invite, options)));
 }
 
@@ -153,16 +144,8 @@ async function joinOnce(app: AppContext, invite: string, options: JoinOptions): 
   const { device } = teamOptions;
 
   return await withProgress({ device, invite, onProgress: options.onProgress }, async (report) => {
-    // A device that is a member already only opens its copy, and never reaches the stage `syncing`. `openTeam` must
-    // know which case it is: a new member has to wait for the tables, but an existing one may be offline.
-    let isNewMember = false;
-    const onProgress = (progress: JoinProgress): void => {
-      if (progress.stage === "syncing") isNewMember = true;
-      report?.(progress);
-    };
-    const joining = { type: rowsService, name, phrase, onProgress, signal, ...app.forAccount };
-    const store = await device.join(invite, joining);
-    return await openTeam(store, { ...teamOptions, join: { isNewMember } });
+    const joining = { type: rowsService, name, phrase, onProgress: report, signal, ...app.forAccount };
+    return await openTeam(await device.join(invite, joining), teamOptions);
   });
 }
 
@@ -173,10 +156,17 @@ async function joinOnce(app: AppContext, invite: string, options: JoinOptions): 
 export async function create(
   app: AppContext,
   first: string | NewTeamOptions,
-  second: CreateOptions,
+  second: CreateOptions = {},
 ): Promise<Team> {
+  if (typeof first === "object")
+    checkArguments("app.create", [first, second as {}], [{ ...CREATE_RULES, name: "string" }, {}]);
+  else
+    checkArguments<[string, Omit<NewTeamOptions, "name">]>(
+      "app.create",
+      [first, second],
+      ["the name: string", CREATE_RULES],
+    );
   const options = typeof first === "object" ? first : { ...second, name: first };
-  checkOptions("create", options, { name: "string" });
   const { name, token, keeper, phrase, signal }: NewTeamOptions = options;
   // The second overload means a keeper too if its options have the key `token` or `keeper`, even with the value
   // undefined. Otherwise a caller without types would get a team that is not encrypted.

@@ -70,7 +70,8 @@ export interface App<Schema extends AppSchema = AppSchema> extends WithAccount<S
   readonly start: (options?: JoinOptions & ResumeOptions) => Promise<Team<Schema> | undefined>;
   /**
    * Opens the team that this device has, also offline. Resolves to undefined if it has none. With the option `invite`,
-   * it looks only for the team of that invite, and does not join it.
+   * it looks only for the team of that invite, and does not join it. Throws `unavailable` while a team of the device's
+   * account has not arrived.
    */
   readonly resume: (
     options?: ResumeOptions & { readonly invite?: string | undefined },

@@ -6,11 +6,12 @@
  * import `#device` gives the default one, in IndexedDB for a page and in a folder for Node. So the calls are the same
  * on both.
  */
-import { addPolyfills, checkCircleTables, defaultDevice, previewPlace, warnOfUnknownOptions } from "#device";
+import { addPolyfills, CAN_LISTEN, checkCircleTables, defaultDevice, previewPlace } from "#device";
 import { checkType, windowMsOf } from "@lattice/handle";
-import { checkOptions } from "@lattice/model";
+import { checkCalls, checkOptions } from "@lattice/model";
 import { appAccount } from "./account/app-account.ts";
 import { create, join, resume, start, type AppContext } from "./app-calls.ts";
+import { APP_RULES } from "./app-rules.ts";
 import type { App, CreateOptions, NewTeamOptions, OpenOptions } from "./app.ts";
 import { invalid, tableSchemasOf } from "./schema/table-schema.ts";
 import { isSchema } from "./schema/validate.ts";
@@ -38,13 +39,13 @@ export function defineApp<const Schema extends AppSchema>(schema: Schema): App<S
   // Older browsers lack some built-in functions that this package uses. Every app calls `defineApp` first.
   addPolyfills();
   // The code is the same for every schema. Only the types know its tables.
-  return appOn(schema, {}) as unknown as App<Schema>;
+  return appOn(schema) as unknown as App<Schema>;
 }
 
 /** `defaultPlace` is the argument of `app.on`. A *place* is a `device`, a `folder` or a `database`. */
-function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
+function appOn(schema: AppSchema, defaultPlace: OpenOptions = {}): App {
   checkSchema(schema);
-  warnOfUnknownOptions(defaultPlace);
+  checkListen(defaultPlace);
   const { tables, circleTables, presence, window, keeperToken, types } = schema;
   if (circleTables) checkCircleTables({ tables, circleTables });
   const schemas = tableSchemasOf(tables);
@@ -59,13 +60,13 @@ function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
   };
 
   const teamOptions = async (given: OpenOptions = {}): Promise<TeamOptions> => {
-    checkOptions("an app", given, { folder: "string?", database: "string?", device: "object?" });
-    warnOfUnknownOptions(given);
     if (signOutEnd !== undefined) await signOutEnd;
     // If the call names a place, the default is ignored as a whole, because a default `device` would win over the
     // call's `folder`. If it names none, the default is spread last, so that an undefined option does not erase it.
+    // `listen` holds for any place.
     const ownPlace = given.device ?? given.folder ?? given.database;
-    const options = ownPlace ? given : { ...given, ...defaultPlace };
+    const options = { ...given, ...(!ownPlace && defaultPlace), listen: given.listen ?? defaultPlace.listen };
+    checkListen(options);
 
     const device = options.device ?? (await defaultDevice(options, types));
     // The *preview* has the app's last rows, to show them while its node starts. It belongs to the database or the
@@ -93,19 +94,28 @@ function appOn(schema: AppSchema, defaultPlace: OpenOptions): App {
   };
 
   const context: AppContext = { teamOptions, forAccount, window };
-  return Object.freeze<App>({
+  const app: App = {
     ...appAccount({ schema, teamOptions, holdCallsDuring }),
     schema,
     on: (place) => appOn(schema, place),
     start: (options) => start(context, options),
     resume: (options = {}) => resume(context, options),
     join: (invite, options = {}) => join(context, invite, options),
-    create: (first: string | NewTeamOptions, second: CreateOptions = {}) => create(context, first, second),
+    create: (first: string | NewTeamOptions, second?: CreateOptions) => create(context, first, second),
     async newPhrase(options = {}) {
       const { device } = await teamOptions(options);
       return await device.newPhrase({ signal: options.signal });
     },
-  });
+  };
+  return Object.freeze(checkCalls("app.", app, APP_RULES));
+}
+
+/** A device that exists has chosen its addresses, and a page cannot listen. */
+function checkListen({ listen, device }: OpenOptions): void {
+  if (listen === undefined) return;
+  if (!CAN_LISTEN) throw invalid("only a program in Node can listen: leave out the option listen");
+  if (device !== undefined)
+    throw invalid("listen does not reach a device of your own: pass it to folderDevice");
 }
 
 /** Checks all except the tables, which `tableSchemasOf` checks. */
@@ -114,7 +124,9 @@ function checkSchema(schema: AppSchema): void {
     tables: "object",
     circleTables: "object?",
     types: "array?",
-    account: "object?",
+    presence: "any?",
+    window: "any?",
+    account: { keeper: "string|function?", passkeyDomain: "string?", tables: "object?" },
     keeperToken: "function?",
   });
   const { presence, window, types } = schema;

@@ -7,6 +7,7 @@
 import { windowMsOf, type Device, type Role } from "@lattice/handle";
 import { memoryDevices } from "@lattice/handle/memory";
 import { kvstore } from "@lattice/kvstore";
+import { checkOptions } from "@lattice/model";
 import { rows } from "@lattice/rows";
 import { withCalls } from "./account/device-calls.ts";
 import type { App } from "./app.ts";
@@ -137,8 +138,6 @@ export async function inMemory<Schema extends AppSchema, const Members extends r
           ? await createEncrypted(ownApp, device)
           : await ownApp.create("team", { device });
         teams.push(team);
-        // A new root store keeps a format that older releases can read, and `addDevice` needs the newest one.
-        await team.store.upgrade();
       } else if (firstAt >= 0 && [at, firstAt].every((each) => appAt(each).schema.account)) {
         teams.push(await linkDevice(at, firstAt));
       } else {
@@ -195,7 +194,14 @@ function checkedMembers(members: readonly MemberInMemory[]): MemberDetails[] {
   const all = members.map((member): MemberDetails =>
     typeof member === "string" ? { name: member } : member,
   );
-  for (const [at, { deviceOf }] of all.entries()) {
+  for (const [at, member] of all.entries()) {
+    checkOptions("inMemory", member, {
+      name: "string",
+      role: '"reader"|"writer"|"admin"?',
+      deviceOf: "string?",
+      app: "object?",
+    });
+    const { deviceOf } = member;
     const earlier = all.slice(0, at);
     if (deviceOf !== undefined && !earlier.some(({ name }) => name === deviceOf))
       throw invalid(`deviceOf must be the name of an earlier member, not "${deviceOf}"`);

@@ -87,13 +87,10 @@ export async function teamOver(
   preview?: SavedPreview,
   opening?: Opening,
 ): Promise<Team> {
-  const { store, tablesStore } = stores;
+  const { tablesStore } = stores;
   const parts = new TeamParts(stores, options.schemas, preview, opening?.stores);
   if (opening && options.previews?.failsWithCause) closeIfStartFails(parts);
   try {
-    // The node's join brings only the root store, so tables in a child are still to come.
-    if (options.join !== undefined && tablesStore !== store) await fetchTables(tablesStore, options);
-
     // The *holdings* say which writes each other member has confirmed. Without them and the members, the first rows
     // would pass for unsaved, and lack the names of their authors. A preview has saved values for both.
     const people = [liveOf(parts.members).ready(), liveOf(parts.holdings).ready()];
@@ -151,27 +148,6 @@ async function storesOf(store: StoreHandle<RowsClient>, options: TeamOptions): P
   // While the store is open, this gets a new token for each team that its keeper has lost, as after a restore.
   if (options.keeperToken !== undefined) store.renewKeepersWith(options.keeperToken);
   return { store, tablesStore };
-}
-
-/** Waits for the tables at the end of a join, so that the app does not take them for empty. */
-async function fetchTables(tablesStore: StoreHandle<RowsClient>, options: TeamOptions): Promise<void> {
-  const { join, signal } = options;
-  if (!join!.isNewMember) {
-    // A member can open its copy offline, unless an earlier join has ended before the tables arrived.
-    const { isFetching } = await tablesStore.status({ signal });
-    if (isFetching !== true) return;
-  }
-
-  // With `wait: false`, this throws `unavailable` if nobody is reachable.
-  await tablesStore.synced({ wait: false, signal }).catch((cause: unknown) => {
-    const { code } = LatticeError.from(cause);
-    // The node may run in a tab of an older release, which lacks this call. The tables then arrive after the join.
-    if (code === "unimplemented") return;
-    if (code !== "unavailable") throw cause;
-    const text =
-      "joined, but the tables have not arrived: join again when a member or a keeper that has them is online";
-    throw new LatticeError(code, text, { cause });
-  });
 }
 
 /** Saves a new preview after each change of the loaded rows or of the members, until the team closes. */

@@ -12,6 +12,8 @@ import { serviceInfoOf } from "@lattice/store";
 export const rowsService: StoreService<RowsClient> = {
   type: ROWS_TYPE,
   service: serviceInfoOf(RowsClient),
+  // Live values use some queries too. So the reads that an app awaits call `firstSync` themselves.
+  readsAtOnce: true,
   // The methods that write. When another tab takes over the node, open calls are sent again, and these must not run
   // twice. A test compares the list with the type.
   commands: [

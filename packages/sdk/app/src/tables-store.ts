@@ -21,10 +21,8 @@ export async function tablesStoreOf(
   root: StoreHandle<RowsClient>,
   { window, signal }: Pick<AppSchema, "window"> & { readonly signal: AbortSignal | undefined },
 ): Promise<StoreHandle<RowsClient>> {
-  const options = { type: rowsService, signal };
-  const children = await root.children({ signal });
-  const hasChild = children.some(({ name, type }) => name === TABLES_CHILD && type === rowsService.type);
-  if (hasChild) return await root.child(TABLES_CHILD, options);
+  const child = await root.dataChild({ signal });
+  if (child !== undefined) return child;
   if (window === undefined) return root;
 
   // The type of a client's options does not allow an undefined `signal`.
@@ -32,12 +30,14 @@ export async function tablesStoreOf(
   if (tablesInRoot.length > 0) return root;
 
   // Only admins can create the child. Its id is derived from its name, so admins who do that while apart get one store.
-  return await root.child(TABLES_CHILD, { ...options, create: true, window }).catch((cause: unknown) => {
-    if (LatticeError.from(cause).code !== "permission-denied") throw cause;
-    throw new LatticeError(
-      "failed-precondition",
-      "the team has no tables yet: an admin must open the app first",
-      { cause },
-    );
-  });
+  return await root
+    .child(TABLES_CHILD, { type: rowsService, create: true, window, signal })
+    .catch((cause: unknown) => {
+      if (LatticeError.from(cause).code !== "permission-denied") throw cause;
+      throw new LatticeError(
+        "failed-precondition",
+        "the team has no tables yet: an admin must open the app first",
+        { cause },
+      );
+    });
 }

@@ -5,13 +5,14 @@
  * only adapts: it accepts a person or a device where the handle takes a key, and makes live values of the parts' state.
  * Apps destructure a team and pass its functions around, so none of them uses `this`.
  */
-import { checkText, type StoreHandle } from "@lattice/handle";
-import type { LatticeError } from "@lattice/model";
+import type { StoreHandle } from "@lattice/handle";
+import { checkCalls, type LatticeError } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import { copyTeam } from "./account/copy-team.ts";
 import { destroy, leave } from "./account/end-team.ts";
 import { liveActivity } from "./activity/live-activity.ts";
+import { TEAM_RULES } from "./app-rules.ts";
 import { NO_CIRCLES } from "./circles/no-circles.ts";
 import { storedFileOf } from "./content/stored-file.ts";
 import { pageAddress } from "./devices/page-address.ts";
@@ -48,17 +49,14 @@ export function teamOf(
     watch: (onChange: () => void) => members.watch(onChange),
   };
 
-  return Object.freeze<Team>({
+  const team: Team = {
     id: store.id,
     // A preview may have an earlier name.
     get name() {
       return store.name;
     },
     isEncrypted: store.isEncrypted,
-    url(path) {
-      if (typeof path !== "string") throw invalid('url needs a path as a string, such as "/tasks/7"');
-      return withTeam(path, store.id);
-    },
+    url: (path) => withTeam(path, store.id),
 
     // Data.
     tables: tablesOf(parts.tables, parts, teamOptions),
@@ -107,8 +105,7 @@ export function teamOf(
     invites: () => store.invites(),
     uninvite: ((invite, options) => {
       const id = (invite as { readonly id?: string } | undefined)?.id ?? (invite as string);
-      // `invites.map(team.uninvite)` passes an index as the options, which the handle would refuse.
-      return store.uninvite(id, typeof options === "number" ? {} : options);
+      return store.uninvite(id, options);
     }) as Team["uninvite"],
     setPhrase: (phrase, options) => store.setPhrase(phrase, options),
     setRole: ((member, role, options) => store.setRole(keyOf(member), role, options)) as Team["setRole"],
@@ -118,7 +115,6 @@ export function teamOf(
       const key = (member as Partial<Person> | undefined)?.id
         ? await readmitKeyOf(store, member as Person)
         : (member as string);
-      checkText("the member", key);
       // The handle has no method for this call, so it goes through `operations`.
       const { warnings } = await store.operations.readmit({ ...options, member: key });
       return warnings;
@@ -138,8 +134,8 @@ export function teamOf(
     destroy: async () => await destroy({ device, parts, previews }),
     async copy(options) {
       const copied = await copyTeam(parts, teamOptions, options);
-      // The signal and the join belong to the call that has opened this team.
-      return await openTeam(copied, { ...teamOptions, signal: undefined, join: undefined });
+      // The signal belongs to the call that has opened this team.
+      return await openTeam(copied, { ...teamOptions, signal: undefined });
     },
 
     // Saving and syncing. The status warns of orphans, so it watches them too.
@@ -177,7 +173,8 @@ export function teamOf(
       // Without a preview, `resume` would have thrown this error, so the program must not end as if all were well.
       if (previews?.failsWithCause) await parts.opened;
     },
-  });
+  };
+  return Object.freeze(checkCalls("team.", team, TEAM_RULES));
 }
 
 /** Returns a live value that is computed again when a source changes. It is ready, and fails, with the first source. */

@@ -40,9 +40,4 @@ export interface TeamOptions {
   readonly addCircles?: ((parts: TeamParts, options: TeamOptions) => TeamCircles) | undefined;
   /** Whether the app gives each person an account, which lists their teams. `team.copy` then adds the copy to it. */
   readonly isForAccount?: boolean;
-  /**
-   * Set for a join, which must not end before the tables have arrived. `isNewMember` is false if the device was in the
-   * team already. It then waits only if an earlier join has ended without the tables.
-   */
-  readonly join?: { readonly isNewMember: boolean } | undefined;
 }

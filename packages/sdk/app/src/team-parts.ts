@@ -262,6 +262,15 @@ export class TeamParts implements TeamStores {
     await this.catchUp();
   }
 
+  /** Resolves when a read that the app awaits would include its earlier writes, and those that a reachable peer had at the start. */
+  readonly whenReadable = async (): Promise<void> => {
+    const synced = this.tablesStore.firstSync().catch((error: unknown) => {
+      // The read reports a team that has failed to open.
+      if (LatticeError.from(error).details["cause"] === "partial") throw error;
+    });
+    await Promise.all([this.writer.flush(), synced]);
+  };
+
   /** Resolves when live queries show all that the node has now. */
   async catchUp(): Promise<void> {
     const shown = new Promise<void>((resolve) => whenAllCurrent([...this.groups], resolve));
@@ -304,11 +313,8 @@ export class TeamParts implements TeamStores {
 
   #newWriter(): Writer {
     return new Writer({
-      destinationOf: (changes) => {
-        const groups = this.#groupsOf(changes);
-        // A circle's client explains the errors of an older node, and its group comes after that of the team.
-        return { client: groups.at(-1)!.options.client, relations: groups.flatMap((each) => each.relations) };
-      },
+      client: this.tablesStore.client,
+      relationsOf: (changes) => this.#groupsOf(changes).flatMap((each) => each.relations),
       assertWritable: (change) => this.#assertWritable(change),
       show: (change) => this.#show(change),
       whenCurrent: (callback, changes) =>

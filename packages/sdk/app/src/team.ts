@@ -333,11 +333,11 @@ export interface Team<Schema extends AppSchema = AppSchema> extends TeamCircles<
    */
   readonly confirmed: (options?: SignalOptions) => Promise<void>;
   /**
-   * Resolves when the tables show all that the connected members and the keepers have now. Waits while this device is
-   * offline.
+   * Resolves when the tables show all that the connected members and the keepers have now. In Node, it also fetches the
+   * files that this device should hold, and hands on its own. Waits while this device is offline.
    */
   readonly synced: (options?: SyncedOptions) => Promise<void>;
-  /** The handle of the root store, for all that a team has no call for, such as child stores and keepers. */
+  /** The handle of the team, for all that a team has no call for, such as child stores and keepers. */
   readonly store: StoreHandle<RowsClient>;
   /**
    * The handle of the store with the tables, for `prune` and `erase`. That is the root store, unless the team has a
@@ -352,7 +352,7 @@ export interface Team<Schema extends AppSchema = AppSchema> extends TeamCircles<
   readonly signOut: (options?: PhraseOptions & { readonly force?: boolean }) => Promise<void>;
   /**
    * Writes the last edits, and closes the team. The device stays a member, and keeps its copy. It can be called twice.
-   * In Node, it rejects if the node has failed to start after a preview.
+   * In Node, the last team of a folder syncs with reachable peers while that makes progress. It rejects there if the node has failed to start after a preview.
    */
   readonly close: () => Promise<void>;
 }

@@ -1,9 +1,9 @@
 /**
  * Reports how far a join or a recovery has come, for the option `onProgress` of an app.
  *
- * The node's own join ends when it has the root store. But the tables may be in a child store, which arrives after that
- * and takes the longest. So this also polls the node for the number of writes so far, and merges both sources into one
- * series of reports.
+ * The node's own join reports the progress of the root store. But the tables may be in a child store, which arrives after
+ * that and takes the longest. So this also polls the node for the number of writes so far, and merges both sources into
+ * one series of reports.
  */
 import type { Device, JoinProgress } from "@lattice/handle";
 import { withCalls } from "./account/device-calls.ts";
@@ -43,13 +43,12 @@ export async function withProgress<T>(
     }
   };
 
-  // The `done` of the node's join comes before the tables, so it is dropped. Other stages keep the last poll's `step`.
+  // The `done` of the node's join comes before the team is open, so it is dropped. Other stages keep the last poll's `step`.
   const reportOfWork: Report = (next) => {
     if (next.stage !== "done") report({ ...last, ...next });
   };
 
-  // Errors are ignored: a node in a tab of an older release lacks the call, and `work` meets all others itself. The
-  // count of 0 is harmless, because `report` keeps the highest.
+  // Errors are ignored: `work` meets them itself. The count of 0 is harmless, because `report` keeps the highest.
   const askNode = () =>
     withCalls(device, (calls) => calls.request("progress", invite)).catch(() => ({ writeCount: 0 }));
 

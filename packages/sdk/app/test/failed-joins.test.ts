@@ -37,7 +37,7 @@ it("a failed join or recovery says why, as a code with advice, and keeps its gen
     ["invite-used", "invite-used", "ask-invite", () => join(used)],
     ["invite-invalid withdrawn", "invite-invalid", "ask-invite", () => join(withdrawn)],
     ["invite-invalid unknown-invite", "invite-invalid", "ask-invite", guess],
-    ["invite-needed", "permission-denied", "import-identity,ask-invite", () => join(link)],
+    ["invite-needed", "permission-denied", "give-phrase,import-identity,ask-invite", () => join(link)],
     [
       "invite-invalid unknown-phrase",
       "invite-invalid",

@@ -23,6 +23,21 @@ it("uses the account while a team is open, and lets the program end", async ({ s
   expect(stdout).toBe("flat,work");
 });
 
+it("opens a team that a node has made for tables, and the node finds the rows of an app's team", async () => {
+  const folder = temporaryDirectory();
+  await using daemon = await openRuntime({ dataDirectory: folder, listen: [{ host: "127.0.0.1" }] });
+  await daemon.client.node.createTeam({ name: "flat", type: "core:rows" });
+  const app = newApp().on({ folder });
+  for (const team of [(await app.resume())!, await app.create("work")]) {
+    await team.tables.tasks.insert({ title: "a" });
+    const { message } = await daemon.client.dynamic.call({ store: team.id, method: "Tables" });
+    expect(Buffer.from(message).includes("tasks")).toBe(true);
+    expect((await team.store.client.tables({})).tables).toMatchObject([{ name: "tasks" }]);
+    expect(team.tablesStore.name).toBe("app-tables");
+    await team.close();
+  }
+});
+
 it("shares one node among all apps and spellings of a folder, until the last team closes", async () => {
   const root = temporaryDirectory();
   symlinkSync(root, join(root, "link"));

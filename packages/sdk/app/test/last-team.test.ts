@@ -14,7 +14,7 @@ it("a browser that is in several teams resumes the one that its user has joined 
   const saved = new Map<string, string>();
   const storage = { getItem: (key: string) => saved.get(key) ?? null, setItem: saved.set.bind(saved) };
   const own = network.devices[1]!;
-  const device = { ...withLastTeam(own, "last", () => storage), share: own.share!.bind(own) };
+  const device = { ...withLastTeam(own, "last", () => storage), share: own.share.bind(own) };
   for (const name of ["old", "new"]) {
     const team = await tracker.create(name, { device: network.devices[0] });
     await (await tracker.join(await team.invite(), { device })).close();

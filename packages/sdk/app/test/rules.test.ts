@@ -64,8 +64,10 @@ describe("a write rule", () => {
   });
 
   it("is checked where it is defined", () => {
-    expect(() => table({}, { write: "owner" as never })).toThrow('{ write: "author" }');
-    expect(() => table({}, { writes: "author" } as never)).toThrow('{ write: "author" }');
+    expect(() => table({}, { write: "owner" as never })).toThrow(
+      'write must be "author" or "admins", not "owner"',
+    );
+    expect(() => table({}, { writes: "author" } as never)).toThrow('did you mean "write"?');
     expect(() => defineApp({ tables: { a: table({ b: richText() }, { write: "author" }) } })).toThrow(
       "a.b: a table with a write rule",
     );

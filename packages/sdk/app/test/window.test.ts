@@ -75,7 +75,7 @@ describe("an app with a window", () => {
       { name: "cid", app: longer, role: "admin" },
     );
     const [ann] = team.members;
-    expect(await ann.store.children()).toMatchObject([{ id: ann.tablesStore.id, name: "app-tables" }]);
+    expect([await ann.store.children(), ann.tablesStore.name]).toEqual([[], "app-tables"]);
     for (const { id, tablesStore } of team.members)
       expect([id, tablesStore.id]).toEqual([ann.store.id, ann.tablesStore.id]);
   });

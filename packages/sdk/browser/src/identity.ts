@@ -1,8 +1,7 @@
 /** Moves the identity of a page, in the format of `lattice node identity export`, or ends it. */
-import { checkText } from "@lattice/handle";
-import { checkOptions, signerFromSeed, toHex } from "@lattice/model";
+import { checkArguments, checkOptions, signerFromSeed, toHex } from "@lattice/model";
 import { identityText, seedIn } from "./identity-text.ts";
-import { borrowing, type SiteOptions } from "./site-options.ts";
+import { borrowing, SITE_RULES, type SiteOptions } from "./site-options.ts";
 
 export interface IdentityOptions extends SiteOptions {
   readonly passphrase?: string | undefined;
@@ -14,12 +13,13 @@ export interface SignOutOptions extends SiteOptions {
 
 /** The public key of this page, as other members see it. */
 export async function publicKey(options: SiteOptions = {}): Promise<string> {
+  checkOptions("publicKey", options, SITE_RULES);
   return toHex(signerFromSeed(await seedOf("publicKey", options)).publicKey);
 }
 
 /** Returns the identity as text, encrypted if there is a passphrase. Anyone who has it can write as this page. */
 export async function exportIdentity(options: IdentityOptions = {}): Promise<string> {
-  checkOptions("exportIdentity", options, { passphrase: "string?" });
+  checkOptions("exportIdentity", options, { ...SITE_RULES, passphrase: "string?" });
   return identityText(await seedOf("exportIdentity", options), options.passphrase);
 }
 
@@ -28,8 +28,11 @@ export async function exportIdentity(options: IdentityOptions = {}): Promise<str
  * `peer link` then brings back a store. Throws `unauthenticated` if the passphrase is wrong or missing.
  */
 export async function importIdentity(text: string, options: IdentityOptions = {}): Promise<string> {
-  checkText("the identity", text);
-  checkOptions("importIdentity", options, { passphrase: "string?" });
+  checkArguments(
+    "importIdentity",
+    [text, options],
+    ["the identity: string", { ...SITE_RULES, passphrase: "string?" }],
+  );
   const seed = seedIn(text, options.passphrase);
   const how = { signal: options.signal, isWrite: true };
   await borrowing("importIdentity", options, (share) =>
@@ -43,7 +46,7 @@ export async function importIdentity(text: string, options: IdentityOptions = {}
  * `force`, throws `failed-precondition` unless members confirm now that they hold all writes and files.
  */
 export async function signOut(options: SignOutOptions = {}): Promise<void> {
-  checkOptions("signOut", options, { force: "boolean?" });
+  checkOptions("signOut", options, { ...SITE_RULES, force: "boolean?" });
   const { force = false, signal } = options;
   await borrowing("signOut", options, (share) =>
     share.replacingIdentity(share.calls.request("signOut", { force }, { signal, isWrite: true })),

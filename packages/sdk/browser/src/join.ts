@@ -1,20 +1,12 @@
 /** The ways to a store: `create` or `join` the first time, `open` from then on. */
-import {
-  checkJoin,
-  checkText,
-  creationOf,
-  keeping,
-  type JoinProgress,
-  type KeeperOptions,
-  type StoreInfo,
-} from "@lattice/handle";
+import { keeping, type JoinProgress, type KeeperOptions, type StoreInfo } from "@lattice/handle";
 import type { KvStoreClient } from "@lattice/kvstore";
-import { checkOptions } from "@lattice/model";
+import { checkArguments, checkOptions } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
-import { checkedType } from "./check-arguments.ts";
+import { typeOrKvstore } from "./type-or-kvstore.ts";
 import { createIn, findIn, joinIn } from "./find-or-join.ts";
 import { storeOf, type StoreOf } from "./page-store.ts";
-import { borrowing, shareOf, type SiteOptions } from "./site-options.ts";
+import { borrowing, shareOf, SITE_RULES, type SiteOptions } from "./site-options.ts";
 
 export interface OpenOptions<Client> extends SiteOptions {
   /** Default: `kvstore`. */
@@ -35,7 +27,7 @@ export interface JoinOptions<Client> extends OpenOptions<Client> {
 export interface CreateOptions<Client> extends OpenOptions<Client>, KeeperOptions {
   /** The name of the team, which is that of its root store. */
   readonly name: string;
-  /** The name of the child for the data. It has the type of the root. Default: `data`. */
+  /** The name of the child with the window. With `team-data`, or `app-tables` for tables, the team's own calls use it. Default: `data`. */
   readonly child?: string | undefined;
   /** How long the child keeps its writes: milliseconds, or a text such as `12h`. Default: `30d`. */
   readonly window?: string | number | undefined;
@@ -50,9 +42,18 @@ export interface CreateOptions<Client> extends OpenOptions<Client>, KeeperOption
 export async function create<Client = KvStoreClient>(
   options: CreateOptions<Client>,
 ): Promise<StoreOf<Client>> {
-  checkOptions("create", options, { name: "string" });
-  const type = checkedType(options.type);
-  const creation = creationOf({ ...options, type });
+  checkOptions<CreateOptions<unknown>>("create", options, {
+    ...SITE_RULES,
+    type: "any?",
+    name: "string",
+    child: "string?",
+    window: "any?",
+    phrase: "string?",
+    token: "string?",
+    keeper: "string?",
+  });
+  const type = typeOrKvstore(options.type);
+  const creation = { ...options, type, isTeam: true };
   const share = shareOf("create", options);
   return await keeping(share, async () => storeOf(share, await createIn(share, creation), type));
 }
@@ -74,8 +75,15 @@ export async function join<Client = KvStoreClient>(
   invite: string,
   options: JoinOptions<Client> = {},
 ): Promise<StoreOf<Client>> {
-  checkJoin(invite, options);
-  const type = checkedType(options.type);
+  checkArguments<[string, JoinOptions<unknown>]>(
+    "join",
+    [invite, options],
+    [
+      "the invite: string",
+      { ...SITE_RULES, type: "any?", name: "string?", phrase: "string?", onProgress: "function?" },
+    ],
+  );
+  const type = typeOrKvstore(options.type);
   const share = shareOf("join", options);
   return await keeping(share, async () =>
     storeOf(share, await joinIn(share, invite, { ...options, type }), type),
@@ -98,24 +106,31 @@ export async function open<Client = KvStoreClient>(
   store?: string,
   options: OpenOptions<Client> = {},
 ): Promise<StoreOf<Client>> {
-  if (store !== undefined) checkText("the name or id of the store", store);
+  checkArguments<[unknown, OpenOptions<unknown>]>(
+    "open",
+    [store, options],
+    ["the name or id of the store: string?", { ...SITE_RULES, type: "any?" }],
+  );
   const share = shareOf("open", options);
-  const type = checkedType(options.type);
+  const type = typeOrKvstore(options.type);
   return await keeping(share, async () =>
     storeOf(share, await findIn(share, store, { ...options, type }), type),
   );
 }
 
 /** Draws twelve words for the option `phrase`. Nothing keeps them, so have the user write them down and type some back. */
-export function newPhrase(options: SiteOptions = {}): Promise<string> {
-  return borrowing("newPhrase", options, ({ calls }) =>
+export async function newPhrase(options: SiteOptions = {}): Promise<string> {
+  checkOptions("newPhrase", options, SITE_RULES);
+  return await borrowing("newPhrase", options, ({ calls }) =>
     calls.request("newPhrase", undefined, { signal: options.signal }),
   );
 }
 
-/** All stores of this page, parents before their children. */
-export function listStores(options: SiteOptions = {}): Promise<StoreInfo[]> {
-  return borrowing("listStores", options, ({ calls }) =>
+/** The teams and other stores of this page, parents before their children. */
+export async function listStores(options: SiteOptions = {}): Promise<StoreInfo[]> {
+  checkOptions("listStores", options, SITE_RULES);
+  const all = await borrowing("listStores", options, ({ calls }) =>
     calls.request("list", undefined, { signal: options.signal }),
   );
+  return all.filter(({ isInner }) => !isInner);
 }

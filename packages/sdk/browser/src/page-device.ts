@@ -1,10 +1,9 @@
 /** This browser as a `Device`. Only the tab that leads loads the node, and with a worker not even in its main thread. */
 import {
   checkCalledType,
-  checkJoin,
-  checkText,
   checkType,
   creationOf,
+  DEVICE_RULES,
   Handle,
   keeping,
   type CalledType,
@@ -15,7 +14,7 @@ import {
   type TeamOptions,
 } from "@lattice/handle";
 import { KVSTORE_TYPE } from "@lattice/kvstore/internal";
-import { checkOptions, LatticeError } from "@lattice/model";
+import { checkCalls, checkOptions, LatticeError } from "@lattice/model";
 import { retryableImport } from "@lattice/net/browser";
 import type { StoreType } from "@lattice/store";
 import { checkBrowser } from "./check-browser.ts";
@@ -37,10 +36,9 @@ const loadMember = retryableImport(() => import("./tabs/lead-here.ts"));
 
 /** Opens nothing yet, so it can also be called on a server that renders the page. */
 export function pageDevice(options: PageDeviceOptions = {}): Device {
-  const isLate = typeof (options as PageDeviceOptions | null)?.types === "function";
   checkOptions("pageDevice", options, {
     database: "string?",
-    types: isLate ? "function" : "array?",
+    types: "array|function?",
     worker: "function?",
   });
   const { database = "lattice", types = [], worker } = options;
@@ -60,14 +58,11 @@ export function pageDevice(options: PageDeviceOptions = {}): Device {
     const share = shareOf(caller, type);
     return keeping(share, async () => new Handle(share, await find(share), type));
   };
-  return {
+  const device: Device = {
     async open(store, how) {
-      if (store !== undefined) checkText("the name or id of the store", store);
-      checkOptions("open", how, {});
       return await handleOf("open", how.type, (share) => findIn(share, store, how));
     },
     async join(invite, how) {
-      checkJoin(invite, how);
       return await handleOf("join", how.type, (share) => joinIn(share, invite, how));
     },
     async create<Client>(first: string | TeamOptions<Client>, how?: CreateOptions<Client>) {
@@ -84,7 +79,6 @@ export function pageDevice(options: PageDeviceOptions = {}): Device {
     },
     share: (type) => shareOf("account", type),
     async signOut(how = {}) {
-      checkOptions("signOut", how, { force: "boolean?", store: "string?", phrase: "string?" });
       const { force = false, store, phrase, signal } = how;
       const share = shareOf("signOut");
       try {
@@ -96,6 +90,7 @@ export function pageDevice(options: PageDeviceOptions = {}): Device {
       }
     },
   };
+  return checkCalls("", device, DEVICE_RULES);
 }
 
 function loadAndLead(loadTypes: (() => Promise<readonly StoreType[]>) | undefined): StartTerm {

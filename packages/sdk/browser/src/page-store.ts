@@ -2,7 +2,6 @@
 import {
   bytesOf,
   checkBlob,
-  checkText,
   Handle,
   type CalledType,
   type Opened,
@@ -20,9 +19,9 @@ import {
   type MapRange,
   type MapValue,
 } from "@lattice/kvstore";
-import { INLINE_BYTES_MAX, utf8, type FileRef } from "@lattice/model";
+import { checkArguments, INLINE_BYTES_MAX, utf8, type FileRef } from "@lattice/model";
 import type { CallOptions } from "@lattice/store";
-import { checkedType } from "./check-arguments.ts";
+import { typeOrKvstore } from "./type-or-kvstore.ts";
 
 /** A `PageMap` for the default type, and a `PageStore` for every other. */
 export type StoreOf<Client> = Client extends KvStoreClient ? PageMap : PageStore<Client>;
@@ -47,14 +46,19 @@ export class PageStore<Client> extends Handle<Client> {
     name: string,
     options: ChildOptions<Child> & { readonly create?: boolean | undefined } = {},
   ): Promise<ChildOf<Child>> {
-    return (await super.child(name, { ...options, type: checkedType(options.type) })) as ChildOf<Child>;
+    checkArguments("child", [options], ["the options: object"]);
+    return (await super.child(name, { ...options, type: typeOrKvstore(options.type) })) as ChildOf<Child>;
   }
 
   override async createChild<Child = KvStoreClient>(
     name: string,
     options: ChildOptions<Child> = {},
   ): Promise<ChildOf<Child>> {
-    return (await super.createChild(name, { ...options, type: checkedType(options.type) })) as ChildOf<Child>;
+    checkArguments("createChild", [options], ["the options: object"]);
+    return (await super.createChild(name, {
+      ...options,
+      type: typeOrKvstore(options.type),
+    })) as ChildOf<Child>;
   }
 
   protected override handleOf<Child>(
@@ -111,18 +115,22 @@ export class PageMap extends PageStore<KvStoreClient> {
 
   /** Content of up to 512 KiB becomes an ordinary value. Resolves when all of it is on this device's disk. */
   async putFile(key: string, content: Blob, options?: CallOptions): Promise<void> {
+    checkArguments("putFile", [key, options], ["the key: string", { signal: "signal?", stale: "boolean?" }]);
     checkBlob(content);
     if (content.size <= INLINE_BYTES_MAX) return await this.put(key, await bytesOf(content), options);
     // Refuses a bad key before the upload.
     await this.has(key, options);
-    await this.client.put({ key: utf8(key), file: await this.uploadFile(content, options) }, options);
+    await this.client.put(
+      { key: utf8(key), file: await this.uploadFile(content, { signal: options?.signal }) },
+      options,
+    );
   }
 
   /** Returns a file or an ordinary value; undefined if there is no such key. See `downloadFile`. */
   async getFile(key: string, options?: CallOptions): Promise<Blob | undefined> {
-    checkText("the key", key);
+    checkArguments("getFile", [key, options], ["the key: string", { signal: "signal?", stale: "boolean?" }]);
     const { value, file } = await this.client.get({ key: utf8(key) }, options);
-    if (file !== undefined) return await this.downloadFile(file, options);
+    if (file !== undefined) return await this.downloadFile(file, { signal: options?.signal });
     return value && new Blob([value as Uint8Array<ArrayBuffer>]);
   }
 

@@ -1,7 +1,7 @@
 import { kvstore } from "@lattice/kvstore";
-import { checkOptions } from "@lattice/model";
+import type { OptionRules } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
-import { checkedType } from "./check-arguments.ts";
+import { typeOrKvstore } from "./type-or-kvstore.ts";
 import { checkBrowser } from "./check-browser.ts";
 import { TabShare } from "./tab-share.ts";
 import { leadHere } from "./tabs/lead-here.ts";
@@ -17,15 +17,21 @@ export interface SiteOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+export const SITE_RULES: OptionRules<SiteOptions> = {
+  database: "string?",
+  types: "array?",
+  worker: "function?",
+  signal: "signal?",
+};
+
 /** `caller` names the function in errors. */
 export function shareOf(
   caller: string,
   options: SiteOptions & { readonly type?: StoreType | undefined },
 ): TabShare {
-  checkOptions(caller, options, { database: "string?", types: "array?", worker: "function?" });
   checkBrowser(caller);
   const { database = "lattice", type, types = [], worker } = options;
-  const all = [kvstore, type, ...types].map((each) => checkedType<unknown>(each));
+  const all = [kvstore, type, ...types].map((each) => typeOrKvstore<unknown>(each));
   return new TabShare({ database, types: all, startTerm: preferWorker(worker, leadHere) });
 }
 

@@ -1,6 +1,6 @@
 import { IDBDatabase, indexedDB } from "fake-indexeddb";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { openDatabase, resultOf } from "../src/storage/indexed-db.ts";
+import { resultOf } from "../src/storage/indexed-db.ts";
 import { Lease } from "../src/storage/lease.ts";
 
 it("opens one transaction at a time, also after a failed one, and finishes all before it closes", async () => {
@@ -15,19 +15,4 @@ it("opens one transaction at a time, also after a failed one, and finishes all b
   ];
   lease.close();
   expect(await Promise.all(work)).toEqual([undefined, "failed", 1]);
-});
-
-it("leaves no database open if it closes during an upgrade", async () => {
-  vi.stubGlobal("indexedDB", indexedDB);
-  onTestFinished(() => void vi.unstubAllGlobals());
-  (await openDatabase("old", 1)).close();
-  const { lease } = await Lease.take({ database: "old", tab: "a", term: 0, onLost: () => {} });
-  const upgrading = lease.upgrade();
-  lease.close();
-  await upgrading;
-  const event = await new Promise<Event>((resolve) => {
-    const deletion = indexedDB.deleteDatabase("old");
-    deletion.onblocked = deletion.onsuccess = resolve;
-  });
-  expect(event.type).toBe("success");
 });

@@ -1,4 +1,4 @@
-/** What tabs ask of the leading tab, beside the API of the same node. The names and shapes are those of release 0.2. */
+/** What tabs ask of the leading tab, beside the API of the same node. */
 import { inProcessClient, nodeHandlers, type LatticeClient } from "@lattice/api";
 import { kvstore, kvstoreV1 } from "@lattice/kvstore";
 import { idText, signerFromSeed, toHex, utf8, type FileRef, type LatticeError } from "@lattice/model";
@@ -46,13 +46,9 @@ async function start(network = new MemoryNetwork()): Promise<Started> {
   return { ...member, page: member.handlers, api, stale };
 }
 
-async function withStore(
-  network?: MemoryNetwork,
-  { hasPeople = true } = {},
-): Promise<Started & { store: string }> {
+async function withStore(network?: MemoryNetwork): Promise<Started & { store: string }> {
   const started = await start(network);
   const store = idText((await started.api.store.create({ name: "notes" })).id);
-  if (hasPeople) await started.api.store.upgrade({ store });
   return { ...started, store };
 }
 
@@ -117,7 +113,7 @@ describe("a page refuses what the API refuses", () => {
     const request = { store, file: await upload(page, store), start: 0 };
     expect(await page.readChunk(request, signal)).toEqual(utf8("content"));
     await api.store.archive({ store });
-    const read = collect(api.store.readFile(request));
+    const read = collect(api.store.readFile({ store, file: request.file }));
     await expectRefused("failed-precondition", page.readChunk(request, signal), read);
   });
 });
@@ -125,11 +121,8 @@ describe("a page refuses what the API refuses", () => {
 describe("the invite of a page", () => {
   const request = { role: "writer", expiresMs: 0, isForPage: false } as const;
 
-  async function adminPage(
-    network: MemoryNetwork,
-    level?: { hasPeople: boolean },
-  ): Promise<{ host: Started; page: Started; store: string }> {
-    const host = await withStore(network, level);
+  async function adminPage(network: MemoryNetwork): Promise<{ host: Started; page: Started; store: string }> {
+    const host = await withStore(network);
     const page = await start(network);
     const { token } = await host.api.store.invite({ store: host.store, role: "owner" });
     await collect(page.page.join({ invite: token, type, name: "page" }, signal));
@@ -145,7 +138,7 @@ describe("the invite of a page", () => {
     expect(steps.at(-1)!.store).toMatchObject({ id: store });
   });
 
-  it("is closed in a store with people if no page could redeem it, also one for a device", async () => {
+  it("is closed if no page could redeem it, also one for a device", async () => {
     const { page, store } = await adminPage(new MemoryNetwork());
     for (const call of ["invite", "addDevice"] as const)
       await expect(page.page[call]({ ...request, store, isForPage: true }, signal)).rejects.toThrow(
@@ -156,14 +149,9 @@ describe("the invite of a page", () => {
   });
 
   it("is refused and withdrawn if nobody could redeem it", async () => {
-    const { host, page, store } = await adminPage(new MemoryNetwork(), { hasPeople: false });
+    const { host, page, store } = await adminPage(new MemoryNetwork());
     await expect(page.page.invite({ ...request, store, isForPage: true }, signal)).rejects.toThrow(
       "address for pages",
-    );
-    await host.api.store.setRole({ store, member: toHex(host.node.self), role: "writer" });
-    await page.api.store.sync({ store });
-    await expect(page.page.invite({ ...request, store, role: "admin" }, signal)).rejects.toThrow(
-      "make a node an admin",
     );
     await host.close();
     await until(() => page.node.livePeers().length === 0);
@@ -171,7 +159,7 @@ describe("the invite of a page", () => {
       code: "unavailable",
     });
     const { invites } = await page.api.store.listInvites({ store });
-    expect(invites.map(({ state }) => state).sort()).toEqual(["revoked", "revoked", "used"]);
+    expect(invites.map(({ state }) => state).sort()).toEqual(["revoked", "used"]);
   });
 });
 
@@ -187,7 +175,7 @@ describe("a page reports that saved rows are stale", () => {
 
   it("after an erasure", async () => {
     const { host, page, store } = await joined();
-    const { id } = await host.page.createChildWithWindow({
+    const { id } = await host.page.createChild({
       parent: store,
       name: "child",
       type,

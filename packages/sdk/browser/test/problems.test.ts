@@ -1,5 +1,5 @@
 /** Problems on their way from a worker or from another tab. */
-import { problemIn, problemOf } from "@lattice/handle";
+import { problemOf } from "@lattice/handle";
 import { advice, coded, LatticeError } from "@lattice/model";
 import { afterEach, expect, it, vi } from "vitest";
 import { Lease } from "../src/storage/lease.ts";
@@ -9,30 +9,15 @@ import { preferWorker } from "../src/worker/prefer-worker.ts";
 import { serve } from "../src/worker/serve.ts";
 
 const SAID = coded("only-there", { member: "ben" }, advice("revoke", "remove ben", "ben"));
-const OLD = { code: "only-there", data: { member: "ben" }, text: "remove ben" };
-const WHOLE = { ...OLD, advice: [{ kind: "revoke", text: "remove ben", subject: "ben" }] };
+const WHOLE = {
+  code: "only-there",
+  data: { member: "ben" },
+  text: "remove ben",
+  advice: [{ kind: "revoke", text: "remove ben", subject: "ben" }],
+};
 const fail = (): Promise<never> => Promise.reject(new LatticeError("conflict", SAID));
 
 afterEach(() => void vi.unstubAllGlobals().restoreAllMocks());
-
-function answered(kind: "done" | "event", value: unknown): Calls {
-  const calls: Calls = new Calls("tab", (call) => calls.receive(structuredClone({ ...call, kind, value })));
-  calls.follow(1);
-  return calls;
-}
-
-it.each([
-  ["this release", problemIn(SAID), WHOLE],
-  ["release 0.4", OLD, { ...OLD, advice: [] }],
-])("warnings from a tab of %s have a list of advice", async (_, sent, wanted) => {
-  const lists = "saveAccount recoverAccount removeFromAccount deleteAccount leaveTeam destroyTeam";
-  for (const name of lists.split(" "))
-    expect(await answered("done", [sent]).request(name as "destroyTeam", "")).toEqual([wanted]);
-  const status = { problems: [sent] };
-  expect(await answered("done", status).request("status", "")).toEqual({ problems: [wanted] });
-  for (const name of ["watchStatus", "watchAccount"] as const)
-    expect((await answered("event", status).stream(name, "").next()).value).toEqual({ problems: [wanted] });
-});
 
 it("the leading tab passes on the whole problem of a call", async () => {
   const calls = new Calls("tab", (message) => leader.receive(message));

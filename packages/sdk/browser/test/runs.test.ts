@@ -1,4 +1,5 @@
 /** What the storage of a page reads, and what it does if the browser fails. The limits are the real ones. */
+import { HANDLE_VERSION } from "@lattice/handle";
 import { bytesKey, toHex, utf8, type LatticeError, type StoreId } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import { indexedDB } from "fake-indexeddb";
@@ -8,7 +9,7 @@ import { resultOf } from "../src/storage/indexed-db.ts";
 import { PageDisk } from "../src/storage/page-disk.ts";
 import { encodeRun } from "../src/storage/runs/encode-run.ts";
 import { Lease } from "../src/storage/lease.ts";
-import { fake, fullDisk, keysOf, newDatabase, put, take, useFakeBrowser } from "./fake-browser.ts";
+import { fake, fullDisk, keysOf, newDatabase, take, useFakeBrowser } from "./fake-browser.ts";
 
 const RealBlob = Blob;
 useFakeBrowser();
@@ -222,19 +223,6 @@ describe("the format", () => {
     return { seq, bytes: values.length, sections: [section] };
   }
 
-  const openAsRelease02 = async (name: string) =>
-    (await resultOf<{ close(): void }>(indexedDB.open(name, 1))).close();
-
-  it("stays at version 1 until the first run, and release 0.2 then cannot open it", async () => {
-    const database = await create(1, [oldBlock(1, ["a"], 1)]);
-    const { storage } = await open(database);
-    await put(storage, "b");
-    await openAsRelease02(database);
-    await put(storage, "c", new Uint8Array(FILE_LIMITS.journalBytes));
-    await expect(openAsRelease02(database)).rejects.toMatchObject({ name: "VersionError" });
-    expect(keysOf((await open(database)).storage)).toEqual(["a", "b", "c"]);
-  });
-
   it("of version 1 is converted whole, wherever the conversion stops", async () => {
     const keys = Array.from({ length: 30 }, (_, at) => keyAt(at));
     const blocks = [oldBlock(1, keys, 100_000), oldBlock(2, [keyAt(0)], -1), oldBlock(3, [keyAt(1)], 1)];
@@ -301,7 +289,7 @@ describe("the format", () => {
   });
 
   it("of a later version is refused", async () => {
-    await expect(take(await create(3, []))).rejects.toMatchObject({
+    await expect(take(await create(HANDLE_VERSION + 1, []))).rejects.toMatchObject({
       code: "failed-precondition",
       message: expect.stringContaining("a newer version of this page"),
     });

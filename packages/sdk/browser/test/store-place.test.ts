@@ -140,7 +140,7 @@ describe("a switch", () => {
       expect(await storedWords(next)).toEqual([expected.log]);
       outcomes.add(`${expected.log} ${state}`);
     }
-    expect([...outcomes]).toEqual(["old old", "old ", "new ", "new new"]);
+    expect(outcomes).toEqual(new Set(["old old", "new ", "new new"]));
   });
 
   it("deletes an archive later if the disk refuses that at first", async () => {

@@ -1,5 +1,6 @@
 /** Opens the team of an app, and gives it to the components below. */
 import { LatticeError, type App, type AppSchema, type JoinProgress, type Team } from "@lattice/app";
+import { checkOptions } from "@lattice/model/check-arguments";
 import {
   createElement,
   Fragment,
@@ -87,6 +88,13 @@ export function TeamProvider<Schema extends AppSchema>(props: TeamProviderProps<
   const given = props.team as Team | undefined;
   if ((app === undefined) === (given === undefined))
     throw new LatticeError("invalid-argument", "<TeamProvider> needs either app={app} or team={team}");
+  checkOptions("<TeamProvider>", options, {
+    device: "any?",
+    database: "string?",
+    folder: "string?",
+    store: "string?",
+    name: "string?",
+  });
   const [session] = useState(() => new TeamSession());
   const state = useSyncExternalStore<SessionState | undefined>(
     session.subscribe,

@@ -9,10 +9,11 @@
  */
 import { LatticeError, peekAccountLink, peekInvite, peekTeam, takeInvite } from "@lattice/app";
 import type { App, JoinOptions, JoinProgress, NewTeamOptions, ResumeOptions, Team } from "@lattice/app";
+import { checkArguments, checkOptions } from "@lattice/model/check-arguments";
 
 export type StartOptions = Omit<
   JoinOptions & ResumeOptions,
-  "remember" | "signal" | "onProgress" | "onRetry" | "phrase"
+  "listen" | "remember" | "signal" | "onProgress" | "onRetry" | "phrase"
 >;
 
 export interface PersonOptions extends Pick<JoinOptions, "phrase"> {
@@ -102,14 +103,21 @@ export class TeamSession {
     };
   }
 
-  readonly join = (invite: string, { phrase, personName }: PersonOptions = {}): Promise<void> =>
-    this.#enter("joining", (target) =>
+  readonly join = async (invite: string, person: PersonOptions = {}): Promise<void> => {
+    checkArguments(
+      "join",
+      [invite, person],
+      ["the invite: string", { phrase: "string?", personName: "string?" }],
+    );
+    const { phrase, personName } = person;
+    await this.#enter("joining", (target) =>
       this.#keepTrying(
         target,
-        async (options) =>
+        async ({ store: _store, ...options }) =>
           await this.#named(await target.app.join(invite.trim(), { ...options, phrase }), personName),
       ),
     );
+  };
 
   readonly decline = (): void => {
     takeInvite();
@@ -121,15 +129,26 @@ export class TeamSession {
   };
 
   readonly open = (store: string): Promise<void> =>
-    this.#enter("opening a team", ({ app, options }) => app.resume({ ...options, store, remember: true }));
+    this.#enter("opening a team", ({ app, options }) =>
+      app.resume({ ...forResume(options), store, remember: true }),
+    );
 
-  readonly create = ({ personName, ...team }: NewTeam): Promise<void> =>
-    this.#enter("creating a team", async ({ app, options: { name, ...place } }) => {
+  readonly create = async (given: NewTeam): Promise<void> => {
+    checkOptions("create", given, {
+      name: "string",
+      token: "string?",
+      keeper: "string?",
+      phrase: "string?",
+      personName: "string?",
+    });
+    const { personName, ...team } = given;
+    await this.#enter("creating a team", async ({ app, options: { name, store: _store, ...place } }) => {
       const created = await app.create({ ...place, ...team });
       // The team exists, so a name that is refused must not hide it.
       if (name !== undefined) await this.#attempt(() => created.store.rename(name).then(() => undefined));
       return await this.#named(created, personName);
     });
+  };
 
   /** A team that is open stays until the new one is. */
   async #enter(action: string, open: (target: Target) => Promise<Team | undefined>): Promise<void> {
@@ -177,7 +196,7 @@ export class TeamSession {
       : this.#attempt(() => this.#keepTrying(target, (more) => app.start(more))));
     // An invite must not hide the team that this device has.
     const id = addressedTeam(target);
-    const own = id === undefined ? options : { ...options, store: id };
+    const own = { ...forResume(options), store: id ?? options.store };
     if (this.#state.error === undefined) {
       if (isInvited) team ??= await this.#attempt(() => app.resume(own));
     } else if (isInvited || id === undefined) {
@@ -190,7 +209,7 @@ export class TeamSession {
   /** Ends with the first attempt. Later ones run beside the steps, so that the page works meanwhile. */
   #keepTrying(
     target: Target,
-    join: (options: JoinOptions) => Promise<Team | undefined>,
+    join: (options: JoinOptions & StartOptions) => Promise<Team | undefined>,
   ): Promise<Team | undefined> {
     const { signal } = (this.#joining = new AbortController());
     let isLate = false;
@@ -299,9 +318,12 @@ export class TeamSession {
         this.#hasSkippedTeam = false;
         const team =
           (await this.#resumeInvited(target)) ??
-          (await this.#attempt(() => app.resume({ ...options, store, ...(remember && { remember }) })));
+          (await this.#attempt(() =>
+            app.resume({ ...forResume(options), store, ...(remember && { remember }) }),
+          ));
         if (team === undefined) return;
-        if (addressed !== undefined) this.#set({ error: undefined });
+        if (addressed !== undefined || this.#state.error?.details["cause"] === "arriving")
+          this.#set({ error: undefined });
         await this.#show(target, team);
       });
     };
@@ -327,7 +349,7 @@ export class TeamSession {
     const { app, options, asksToJoin } = target;
     const invite = peekInvite();
     if (invite === undefined || !asksToJoin || this.#state.isRetrying) return undefined;
-    const team = await this.#attempt(() => app.resume({ ...options, invite }));
+    const team = await this.#attempt(() => app.resume({ ...forResume(options), invite }));
     if (team === undefined) return undefined;
     this.#set({ error: undefined });
     pushTeam(target, team);
@@ -360,6 +382,11 @@ export class TeamSession {
     this.#state = { ...this.#state, ...change };
     for (const listener of this.#listeners) listener();
   }
+}
+
+/** Only a device that joins or creates takes a name. */
+function forResume({ name: _name, ...options }: StartOptions): ResumeOptions {
+  return options;
 }
 
 function addressedTeam({ options }: Target): string | undefined {

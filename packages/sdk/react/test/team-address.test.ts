@@ -69,7 +69,7 @@ it("team.url adds the team, and keeps the rest", async () => {
     "a?q=x%20y&team=red&my-team&team=ID#top?team=1",
     "https://example.org/?team=ID",
   ]);
-  expect(() => flat.url(undefined!)).toThrow("url needs a path");
+  expect(() => flat.url(undefined!)).toThrow("url: the path must be a string");
 });
 
 it("start opens the team of the address, and no other", async () => {

@@ -115,9 +115,14 @@ export function ActionForm({
 }
 
 /** Turns the inputs that a form has added into the options of a call. */
-export function choicesIn({ phrase, oldPhrase, withoutPhrase, bringTeams, force }: Values) {
+export function choicesIn({ phrase, withoutPhrase, force }: Values) {
+  return { ...(withoutPhrase ? { withoutPhrase: true } : phrase && { phrase }), force: force === "on" };
+}
+
+/** The same for a call that enters an account. */
+export function moveChoicesIn({ phrase, oldPhrase, bringTeams, force }: Values) {
   return {
-    ...(withoutPhrase ? { withoutPhrase: true } : phrase && { phrase }),
+    ...(phrase && { phrase }),
     ...(oldPhrase && { oldPhrase }),
     ...(bringTeams && { bringTeams: true }),
     force: force === "on",

@@ -1,5 +1,6 @@
-import { useEffect, useState } from "react";
+import { useEffect, useLayoutEffect, useState } from "react";
 import { useScreens } from "./screens-context.ts";
+import { Dialog } from "./ui/dialog.tsx";
 
 /** The app's bundler replaces this. */
 declare const process: { env: { NODE_ENV?: string } };
@@ -37,11 +38,52 @@ export function UpdateNotice() {
       document.removeEventListener("visibilitychange", check);
     };
   }, []);
-  if (!isShown) return null;
+  const request = useReloadRequest();
+  const [dismissed, setDismissed] = useState<ReloadRequest>();
+  if (!isShown && !request) return null;
+  const content =
+    request?.tabs === "others" ? (
+      <p role="alert">{texts.reloadOtherTabs}</p>
+    ) : (
+      <>
+        <p>{texts.newVersion}</p>
+        <button onClick={() => location.reload()}>{texts.reload}</button>
+      </>
+    );
+  // This tab can save no further edits, so the user must not overlook the request.
+  if (request?.tabs === "this" && request !== dismissed)
+    return (
+      <Dialog title={texts.update} onClose={() => setDismissed(request)}>
+        {content}
+      </Dialog>
+    );
   return (
     <section className="lattice lattice-update" aria-label={texts.update}>
-      <p>{texts.newVersion}</p>
-      <button onClick={() => location.reload()}>{texts.reload}</button>
+      {content}
     </section>
   );
+}
+
+/** The `detail` of the event `lattice-reload`. */
+interface ReloadRequest {
+  readonly tabs: "others" | "this";
+  readonly signal: AbortSignal;
+}
+
+/** Takes the request over from Lattice's own dialog, which has neither the app's look nor its language. */
+function useReloadRequest(): ReloadRequest | undefined {
+  const [request, setRequest] = useState<ReloadRequest>();
+  useLayoutEffect(() => {
+    const take = (event: Event): void => {
+      const { detail } = event as CustomEvent<ReloadRequest>;
+      event.preventDefault();
+      setRequest(detail);
+      detail.signal.addEventListener("abort", () =>
+        setRequest((shown) => (shown === detail ? undefined : shown)),
+      );
+    };
+    addEventListener("lattice-reload", take);
+    return () => removeEventListener("lattice-reload", take);
+  }, []);
+  return request;
 }

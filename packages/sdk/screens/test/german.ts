@@ -24,6 +24,8 @@ export const german = {
   tryAgain: "Erneut versuchen",
   update: "Aktualisierung",
   newVersion: "Eine neue Version ist verfügbar.",
+  reloadOtherTabs:
+    "Diese App ist auch in einer älteren Version offen. Lade ihre anderen Tabs und Fenster neu, oder schließe sie.",
   time,
   qrCode: (label) => `${label} als QR-Code`,
 
@@ -131,7 +133,6 @@ export const german = {
   pushNotAllowed:
     "Der Browser hat Benachrichtigungen nicht erlaubt. Versuche es erneut und wähle „Zulassen“.",
   pushNoKeeper: "Dieses Team hat keinen Server, der sie senden könnte.",
-  pushKeeperTooOld: "Der Server dieses Teams braucht ein Update, um sie zu senden.",
   pushKeeperOff: "Der Server dieses Teams ist nicht dafür eingerichtet.",
   pushServiceNotAllowed:
     "Der Server dieses Teams sendet sie nicht an diesen Browser. Versuche einen anderen.",
@@ -377,7 +378,6 @@ export const german = {
   "too-many-attempts": "Zu viele Versuche sind fehlgeschlagen. Versuche es in zehn Minuten erneut.",
   "member-behind":
     "Dem Server fehlen die letzten Änderungen. Versuche es erneut, wenn ein anderes Mitglied online war.",
-  "member-outdated": "Der Server oder ein Mitglied braucht eine neuere Version. Versuche es später erneut.",
   "account-ended": "Dein Konto ist auf diesem Gerät beendet. Melde dich ab und wieder an.",
   "account-not-deleted": "Ein Konto von dir besteht vielleicht noch. Melde dich dort an und lösche es auch.",
   "account-has-stranger": ({ data }) =>

@@ -1,6 +1,4 @@
 /** Protects the folder of a node or a keeper, which has secret keys and lies among the files of the app. */
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
 import { normalizePath, resolveConfig, type UserConfig } from "vite";
 
@@ -17,11 +15,6 @@ export async function configToHide(folder: string, { server }: UserConfig): Prom
 async function deniedByDefault(): Promise<string[]> {
   return (await resolveConfig({ configFile: false, envDir: false, logLevel: "silent" }, "serve")).server.fs
     .deny;
-}
-
-/** An app that adds the plugin later may not ignore it. */
-export function keepOutOfGit(folder: string): void {
-  writeFileSync(join(folder, ".gitignore"), "*\n");
 }
 
 /** Whether another process uses it. A port that is taken has the same code. */

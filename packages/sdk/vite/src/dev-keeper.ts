@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { LatticeError } from "@lattice/model";
 import type { OpenKeeperOptions, RunningKeeper } from "@lattice/runtime/keeper";
-import { isLocked, keepOutOfGit } from "./data-folder.ts";
+import { isLocked } from "./data-folder.ts";
 
 const TAKE_OVER_MS = 500;
 /** Each browser profile and each private window creates a team of its own. */
@@ -63,7 +63,6 @@ export class DevKeeper {
         isLocked(error, dataDirectory) ? undefined : Promise.reject(error),
       );
       if (this.#keeper !== undefined) {
-        keepOutOfGit(dataDirectory);
         if (!existsSync(portsFile)) writeFileSync(portsFile, JSON.stringify(portsOf(this.#keeper)));
         for (const warning of this.#keeper.warnings) onWarning(warning);
       }

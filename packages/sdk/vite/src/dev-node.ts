@@ -4,9 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { LatticeError } from "@lattice/model";
 import { DAY_MS } from "@lattice/model/internal/time-units";
 import { rows } from "@lattice/rows";
-import { checkedSocketPath, connect, type LatticeClient } from "@lattice/rpc";
+import { connect, type LatticeClient } from "@lattice/rpc";
 import type { Runtime, RuntimeOptions } from "@lattice/runtime";
-import { isLocked, keepOutOfGit } from "./data-folder.ts";
+import { isLocked } from "./data-folder.ts";
 
 const TAKE_OVER_MS = 500;
 /** The other process may have locked the folder, but not yet created its socket or the team. */
@@ -72,13 +72,12 @@ export class DevNode {
 
   async #run(): Promise<void> {
     // A build and a test load this file too, and need no node.
-    const { dataPaths, openRuntime, socketPath } = await import("@lattice/runtime");
+    const { dataPaths, openRuntime } = await import("@lattice/runtime");
     const { runtime: options } = this.#options;
-    const serve = this.#canServe(socketPath(options.dataDirectory));
     for (;;) {
       try {
         const isNew = !existsSync(dataPaths(options.dataDirectory).identity);
-        return await this.#setUp(await openRuntime({ serve, ...options }), isNew);
+        return await this.#setUp(await openRuntime(options), isNew);
       } catch (error) {
         if (!isLocked(error, options.dataDirectory)) throw error;
       }
@@ -87,27 +86,14 @@ export class DevNode {
     }
   }
 
-  #canServe(socket: string): boolean {
-    try {
-      checkedSocketPath(socket);
-      return true;
-    } catch (error) {
-      this.#options.onWarning(`other programs cannot use the node: ${LatticeError.from(error).message}`);
-      return false;
-    }
-  }
-
   /** A node that has an identity but no team is being restored, and must not start a second team. */
   async #setUp(runtime: Runtime, isNew: boolean): Promise<void> {
     const { team: name, onWarning } = this.#options;
     try {
-      keepOutOfGit(runtime.dataDirectory);
       const { stores } = await runtime.client.store.list({});
       const isMissing = !stores.some((store) => store.name === name);
       if (isMissing && isNew) {
         await runtime.client.store.create({ name, type: rows.type });
-        // Only then can people add devices, and a new team has no members with an older release.
-        await runtime.node.upgrade(runtime.node.open(name));
       } else if (isMissing)
         onWarning(
           `the node has no store "${name}": import a backup of it, or delete ${runtime.dataDirectory} to start a new team`,

@@ -32,6 +32,15 @@ export interface LatticeOptions {
 
 /** Runs a node or a keeper beside `vite` and `vite preview`, and makes the result of `vite build` start offline. */
 export function lattice(options: LatticeOptions = {}): Plugin[] {
+  checkOptions("lattice()", options, {
+    folder: "string?",
+    team: "string?",
+    types: "string?",
+    node: "object|boolean?",
+    keeper: "object|boolean?",
+    offline: "boolean?",
+    serviceWorker: "string?",
+  });
   const {
     folder = ".lattice",
     team = "team",
@@ -41,20 +50,10 @@ export function lattice(options: LatticeOptions = {}): Plugin[] {
     serviceWorker,
   } = options;
   const { node = keeper === false ? {} : false } = options;
-  const given = {
-    ...options,
-    node: node === false ? undefined : node,
-    keeper: typeof keeper === "boolean" ? undefined : keeper,
-  };
-  checkOptions("lattice()", given, {
-    folder: "string?",
-    team: "string?",
-    types: "string?",
-    node: "object?",
-    keeper: "object?",
-    offline: "boolean?",
-    serviceWorker: "string?",
-  });
+  if (options.node === (true as boolean))
+    throw new LatticeError("invalid-argument", "lattice(): node must be an object or false");
+  if ([node, keeper].some((each) => typeof each === "object" && "dataDirectory" in each))
+    throw new LatticeError("invalid-argument", "lattice() chooses dataDirectory itself: pass folder");
   if (!offline && serviceWorker !== undefined)
     throw new LatticeError(
       "invalid-argument",
@@ -66,7 +65,7 @@ export function lattice(options: LatticeOptions = {}): Plugin[] {
     inspectorPlugin(),
     ...(types === undefined ? [] : [typesPlugin(types)]),
     ...(node === false ? [] : [nodePlugin({ folder, team, types, node })]),
-    ...(keeper === false ? [] : [keeperPlugin({ folder, keeper: given.keeper ?? {} })]),
+    ...(keeper === false ? [] : [keeperPlugin({ folder, keeper: keeper === true ? {} : keeper })]),
     ...(offline ? [offlinePlugin(serviceWorker)] : []),
   ];
 }

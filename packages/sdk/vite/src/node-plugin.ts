@@ -67,7 +67,9 @@ function attach(server: Server, { folder, team, types, node: given }: NodePlugin
   const { printUrls, close } = server;
   server.printUrls = () => {
     printUrls();
-    void printLink("Join as an admin:", "admin");
+    // Without a terminal, the output may end up in a log that others read.
+    if (process.stdout.isTTY) void printLink("Join as an admin:", "admin");
+    else logger.info("  ➜  Lattice: start Vite in a terminal to get an invite");
   };
   server.close = async () => {
     await node?.close();

@@ -103,7 +103,7 @@ it("neither Vite nor git hands out the keeper's keys", async () => {
   const server = await dev();
   await tokenOf(server);
   expect((await get(server, ".lattice/keeper/token.key")).status).toBe(403);
-  expect(readFileSync(join(root, ".lattice/keeper/.gitignore"), "utf8")).toBe("*\n");
+  expect(readFileSync(join(root, ".lattice/keeper/.gitignore"), "utf8")).toMatch(/^\*$/m);
 });
 
 it("starts none if the app has a token", async () => {

@@ -19,13 +19,17 @@ let root = "";
 let lines: string[] = [];
 let servers: (ViteDevServer | PreviewServer)[] = [];
 
+const { isTTY } = process.stdout;
+
 beforeEach(() => {
+  process.stdout.isTTY = true;
   root = realpathSync(mkdtempSync(join(tmpdir(), "lattice-(vite)-")));
   writeFileSync(join(root, "index.html"), "<p>page</p>");
   lines = [];
   servers = [];
 });
 afterEach(async () => {
+  process.stdout.isTTY = isTTY;
   for (const server of servers) await server.close();
   rmSync(root, { recursive: true, force: true });
 });
@@ -91,6 +95,13 @@ it("creates the team once, keeps its port through a restart and for a preview, a
   expect(await state()).toMatchObject({ stores: first.stores, forPages: first.forPages });
 });
 
+it("makes no invite without a terminal, and says how to get one", async () => {
+  process.stdout.isTTY = false;
+  (await dev()).printUrls();
+  await until(async () => expect(await state()).toMatchObject({ stores: ["team core:rows"], roles: [] }));
+  expect(lines.join("\n")).toContain("start Vite in a terminal");
+});
+
 it("creates no team on a node that is being restored, which has only its identity", async () => {
   await (await openRuntime({ dataDirectory: join(root, ".lattice"), listen: [] })).close();
   await dev();
@@ -123,7 +134,7 @@ it("neither Vite nor git hands out the node's folder, and Vite's own rules stay"
     paths.map(async (path) => (await fetch(server.resolvedUrls!.local[0] + path)).status),
   );
   expect(statuses).toEqual([403, 403, 403, 403, 200]);
-  expect(readFileSync(join(root, ".lattice/.gitignore"), "utf8")).toBe("*\n");
+  expect(readFileSync(join(root, ".lattice/.gitignore"), "utf8")).toMatch(/^\*$/m);
 });
 
 it("says why the node cannot start, and serves the page anyway", async () => {

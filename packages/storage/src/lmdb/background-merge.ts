@@ -6,9 +6,11 @@ import { Worker } from "node:worker_threads";
 import { LatticeError, type ErrorCode } from "@lattice/model";
 import { system } from "@lattice/system";
 import { IDLE_THREAD_MS } from "../limits.ts";
+import type { FileStamp } from "./file-stamp.ts";
 
 export interface MergeOptions {
   readonly path: string;
+  readonly stamp: FileStamp;
   /** The journal that this merge covers, if there is one. */
   readonly generation: number | undefined;
   /** The content of a `ChangeBuffer` for each table. It is transferred to the thread and becomes unusable here. */
@@ -23,6 +25,7 @@ export interface CreateOptions {
 
 export interface CopyOptions {
   readonly path: string;
+  readonly stamp: FileStamp;
   readonly tables: readonly string[];
   /** Must not exist yet. */
   readonly to: string;

@@ -32,7 +32,8 @@ export function readHead(path: string): LmdbHead {
   };
 }
 
-function readStart(path: string): Buffer {
+/** The meta pages. Empty if the file has none. */
+export function readStart(path: string): Buffer {
   const fd = openSync(path, "r");
   try {
     const start = Buffer.alloc(META_COUNT * (readMetas(fd)?.[0].pageBytes ?? 0));

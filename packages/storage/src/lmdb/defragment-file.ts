@@ -28,7 +28,7 @@ export async function defragmentFile(file: LmdbFile, { hasViews, verified }: Fil
   if (file.bytes - used < DEFRAGMENTED_BYTES_MIN) return;
   if (file.bytesFree < used + MERGE_BYTES_MIN) throw noRoom(path);
   try {
-    await copyInBackground({ path, tables: [...file.tables.keys()], to });
+    await file.lend((stamp) => copyInBackground({ path, stamp, tables: [...file.tables.keys()], to }));
     // The unused part of the file may be reserved space, or smaller than what the copy needed.
     if (statSync(to).size >= file.bytes) return;
     await verified();

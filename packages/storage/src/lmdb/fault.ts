@@ -6,6 +6,7 @@ const NO_ROOM = new Set<unknown>(["ENOSPC", "EDQUOT", "EFBIG"]);
 /** Write errors that may pass. File systems become read-only after errors. */
 const REFUSED = new Set<unknown>(["EIO", "EROFS"]);
 const NO_ACCESS = new Set<unknown>(["EACCES", "EPERM", "EROFS"]);
+const REPLACED = "replaced";
 const MDB_CORRUPTED = -30796;
 /** The others are MDB_PAGE_NOTFOUND, MDB_VERSION_MISMATCH, MDB_INVALID, MDB_CURSOR_FULL and MDB_INCOMPATIBLE. */
 const DAMAGED = new Set<unknown>([MDB_CORRUPTED, -30797, -30794, -30793, -30787, -30784]);
@@ -61,11 +62,14 @@ export function noAddressSpace(path: string, cause?: unknown): LatticeError {
 export function wasMoved(path: string): LatticeError {
   return new LatticeError(
     "failed-precondition",
-    `${path} was moved or replaced while in use: put it back, or restart`,
-    {
-      details: { file: path },
-    },
+    `${path} was deleted, moved or replaced while in use, so nothing more is saved: restart the program that has it open`,
+    { details: { file: path, cause: REPLACED } },
   );
+}
+
+/** Whether this is the error of `wasMoved`. */
+export function wasReplaced(error: unknown): boolean {
+  return LatticeError.from(error).details["cause"] === REPLACED;
 }
 
 export function toLatticeError(error: unknown, fault: Fault): LatticeError {
@@ -76,6 +80,8 @@ export function toLatticeError(error: unknown, fault: Fault): LatticeError {
   if (code === "ENOTDIR" || code === "EEXIST") {
     return new LatticeError("failed-precondition", `${at} has a file as its parent`, { cause: error });
   }
+  // A copy over the folder has overwritten the table of readers in the lock file. The binding gives this error no code of its own.
+  if (text.includes("MDB_BAD_RSLOT")) return wasMoved(fault.file);
   if (isOutOfRoom(error) || NO_ROOM.has(code)) return noRoom(fault.file, error);
   const options = { cause: error, details: { file: fault.file } };
   if (NO_ACCESS.has(code)) {

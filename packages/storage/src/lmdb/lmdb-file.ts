@@ -14,6 +14,7 @@
  *    correct.
  * 2. An idle file is closed only while another file is opened, and never during a range.
  * 3. Once a file with checksums has shown damage, nothing more is written to it.
+ * 4. If the path leads to another file, or a copy has overwritten this one, that file is neither written nor opened.
  */
 import { rmSync, statfsSync, statSync, truncateSync } from "node:fs";
 import { dirname } from "node:path";
@@ -24,10 +25,12 @@ import { SPARE_MAP_BYTES } from "../limits.ts";
 import type { LmdbRow } from "./row-cursor.ts";
 import type { StorageSize } from "../storage.ts";
 import { addChecksums } from "./checksums/add-checksums.ts";
+import { readStart } from "./copy-files.ts";
 import { copyRows } from "./copy-rows.ts";
 import { Databases, endOf, openOrClose, openRoot, statsOf, type RootOptions } from "./databases.ts";
+import { matchesStamp, takeStamp, type FileStamp } from "./file-stamp.ts";
 import { extendFile } from "./journal/extend-file.ts";
-import { noAddressSpace, noRoom, toLatticeError, toWriteError, wasMoved } from "./fault.ts";
+import { noAddressSpace, noRoom, toLatticeError, toWriteError, wasMoved, wasReplaced } from "./fault.ts";
 import type { LmdbStorageOptions } from "./lmdb-storage-options.ts";
 import { CONTINUED, endRanges, LmdbTable, type TableSource } from "./lmdb-table.ts";
 import { nextUse, noteClosed, noteOpened, openWithinBounds, type IdleFile } from "./open-files.ts";
@@ -53,7 +56,9 @@ export class LmdbFile implements TableSource, IdleFile {
   /** Identifies the journal that belongs to this file. */
   readonly salt: Uint8Array;
   readonly #options: LmdbFileOptions;
-  #inode: bigint;
+  #stamp: FileStamp;
+  /** Set during a write by any thread, which outdates the stamp. */
+  #isChanging = false;
   /** Undefined while the file is closed. */
   #databases: Databases | undefined;
   #hasEnded = false;
@@ -67,8 +72,8 @@ export class LmdbFile implements TableSource, IdleFile {
   private constructor(options: LmdbFileOptions) {
     this.path = options.path;
     this.#options = options;
-    this.#inode = statSync(options.path, { bigint: true }).ino;
     const { salt, isChecked } = this.#open();
+    this.#stamp = takeStamp(options.path);
     this.salt = salt;
     if (options.checksums === true && !isChecked) this.#addChecksums();
     for (const name of options.tables)
@@ -116,6 +121,9 @@ export class LmdbFile implements TableSource, IdleFile {
   /** Converts the error of a read, and notes damage. */
   faultOf(error: unknown, where?: string): LatticeError {
     const fault = toLatticeError(error, { file: this.path, ...(where && { where }) });
+    // A copy over an open file looks like damage, and a repair would harm that copy.
+    if ((fault.code === "corrupt" || fault.code === "internal") && this.#isReplacedByCopy)
+      return wasMoved(this.path);
     const { checksums, remedy, onDamage } = this.#options;
     if (fault.code !== "corrupt" || checksums !== true) return fault;
     if (this.#damage !== undefined) return this.#damage;
@@ -128,6 +136,11 @@ export class LmdbFile implements TableSource, IdleFile {
       : fault;
     onDamage?.(this.#damage);
     return this.#damage;
+  }
+
+  /** Unlike damage, a copy leaves valid meta pages. */
+  get #isReplacedByCopy(): boolean {
+    return this.#damage === undefined && this.isAtPath && !this.isInPlace && readStart(this.path).length > 0;
   }
 
   rows(name: string): Rows {
@@ -145,7 +158,7 @@ export class LmdbFile implements TableSource, IdleFile {
   closeIfIdle(): void {
     const { mayClose, onClosed } = this.#options.whenIdle!;
     try {
-      if (this.#ranges.size > 0 || !this.isAtPath || !mayClose()) return;
+      if (this.#ranges.size > 0 || !this.isInPlace || !mayClose()) return;
       this.#close();
       onClosed();
     } catch {
@@ -158,7 +171,7 @@ export class LmdbFile implements TableSource, IdleFile {
    * mapped. Returns false, and does nothing, during a read. No view may be open.
    */
   renewMap(): boolean {
-    return hasRoomToOpen(this.path) && this.#reopen(() => {});
+    return this.isInPlace && hasRoomToOpen(this.path) && this.#reopen(() => {});
   }
 
   /**
@@ -195,12 +208,13 @@ export class LmdbFile implements TableSource, IdleFile {
    * must be synced before the next write.
    */
   replaceBy(copy: string): boolean {
+    this.assertInPlace();
     const { size } = statSync(copy);
     if (!hasRoomToOpen(this.path)) throw noRoom(this.path);
     return this.#reopen(
       () => {
         system.rename(copy, this.path);
-        this.#inode = statSync(this.path, { bigint: true }).ino;
+        this.#stamp = takeStamp(this.path);
       },
       () => assert(endOf(this.#root) === size, "a file that was replaced is opened again"),
     );
@@ -227,6 +241,7 @@ export class LmdbFile implements TableSource, IdleFile {
     this.#close();
     between();
     this.#open();
+    this.#stamp = takeStamp(this.path);
     after();
     return true;
   }
@@ -244,9 +259,11 @@ export class LmdbFile implements TableSource, IdleFile {
     const { path } = this;
     if (this.#hasEnded) throw new LatticeError("closed", `${path} is closed`);
     try {
-      if (!this.isAtPath || this.bytes === 0) throw wasMoved(path);
+      this.assertInPlace();
       prepareFile(path);
-      return this.#open();
+      const databases = this.#open();
+      this.#noteChanged();
+      return databases;
     } catch (error) {
       throw this.faultOf(error);
     }
@@ -328,6 +345,7 @@ export class LmdbFile implements TableSource, IdleFile {
     if (this.#fault !== undefined) throw this.#fault;
     try {
       const databases = this.#use();
+      this.#isChanging = true;
       databases.write(generation, () => {
         for (const [name, table] of this.#tables) table.longCount = this.longCountOf(name);
         body();
@@ -338,7 +356,28 @@ export class LmdbFile implements TableSource, IdleFile {
     } catch (error) {
       this.#fault = this.faultOf(this.#writeFault(error));
       throw this.#fault;
+    } finally {
+      if (this.#isChanging) this.#noteChanged();
     }
+  }
+
+  /** Runs a request to the other thread, which opens the file by its path, and so must check the stamp first. */
+  async lend(request: (stamp: FileStamp) => Promise<void>): Promise<void> {
+    this.#isChanging = true;
+    try {
+      await request(this.#stamp);
+    } catch (error) {
+      // The other thread has written nothing, so the stamp still counts.
+      if (wasReplaced(error)) this.#isChanging = false;
+      throw error;
+    } finally {
+      if (this.#isChanging) this.#noteChanged();
+    }
+  }
+
+  #noteChanged(): void {
+    this.#isChanging = false;
+    if (this.isAtPath) this.#stamp = takeStamp(this.path);
   }
 
   /** Makes earlier writes durable. Needed only without the option `sync`. */
@@ -366,9 +405,18 @@ export class LmdbFile implements TableSource, IdleFile {
     return statSync(this.path).size;
   }
 
-  /** Whether the path still leads to the file that was first opened, so that another thread finds it there. */
+  /** Whether the path still leads to the file that was opened. */
   get isAtPath(): boolean {
-    return statSync(this.path, { bigint: true, throwIfNoEntry: false })?.ino === this.#inode;
+    return statSync(this.path, { bigint: true, throwIfNoEntry: false })?.ino === this.#stamp.inode;
+  }
+
+  /** Like `isAtPath`, but also false if a copy has overwritten the file. */
+  get isInPlace(): boolean {
+    return this.#isChanging ? this.isAtPath : matchesStamp(this.path, this.#stamp);
+  }
+
+  assertInPlace(): void {
+    if (!this.isInPlace) throw wasMoved(this.path);
   }
 
   /** The free space of the disk. */

@@ -48,6 +48,8 @@ export interface LmdbStorageOptions {
   readonly isMovedAfterClose?: boolean;
   /** Whether `close()` waits until the file of a lazy storage is on disk. Default: true. */
   readonly syncsOnClose?: boolean;
+  /** The path of another storage, without which nobody finds this one. While that is open, a flush needs it in place too. */
+  readonly listedIn?: string;
   /** Called after each write that a flush waited for, with its duration in milliseconds. */
   readonly onFlush?: (durationMs: number) => void;
 }

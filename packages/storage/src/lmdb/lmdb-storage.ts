@@ -10,6 +10,7 @@
  * 1. LMDB and the journal together have everything that was durable after the last successful flush, or more.
  * 2. Only merges write to LMDB, and each merge is one transaction.
  * 3. There is no merge while a frame is written.
+ * 4. Each frame and each merge follows a check that the files are still those at the path.
  *
  * With `durability: "checkpoint"`, there is no journal, and a flush does nothing. `checkpoint()` merges in
  * one durable transaction, so a crash of the process or the machine always leaves a complete checkpoint.
@@ -20,10 +21,11 @@
  * A transaction is never merged before `flush()`, `writeOut()` or `close()`, so that the caller can first make
  * the source of the state durable.
  */
-import { existsSync, rmSync } from "node:fs";
-import { resolve } from "node:path";
+import { existsSync, rmSync, statSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { assert, LatticeError } from "@lattice/model";
+import { DirectoryWatch } from "@lattice/system";
 import {
   FRAME_BYTES_MAX,
   IDLE_OVERLAY_BYTES_MAX,
@@ -41,6 +43,7 @@ import { realPath } from "../real-path.ts";
 import type { CheckpointedStorage, StorageSize, Table, TableReader } from "../storage.ts";
 import { Transactor } from "../transactor.ts";
 import { defragmentFile } from "./defragment-file.ts";
+import { toWriteError, wasMoved, wasReplaced } from "./fault.ts";
 import { copyFiles, readHead } from "./copy-files.ts";
 import {
   assertNoKnownDamage,
@@ -101,6 +104,11 @@ export async function verifyLmdbStorage(path: string): Promise<void> {
   }
 }
 
+/** Calls `assertInPlace` of the storage that this process has open at the path, if there is one. */
+export function assertLmdbInPlace(path: string): void {
+  openPaths.get(realPath(path))?.assertInPlace();
+}
+
 /** Copies a storage as a crash would leave it now. If this process has it open, it stays in use. The copy is on disk afterwards. */
 export async function copyLmdbStorage(
   from: string,
@@ -120,11 +128,6 @@ export function removeLmdbStorage(path: string): void {
   removeJournal(journalPath(path));
 }
 
-/** Keeps others from opening a closed database that has a journal. Throws `in-use`. */
-export function lockLmdbStorage(path: string): { release(): void } {
-  return new StorageLock({ path, journal: journalPath(path) });
-}
-
 /** Deletes the journal of a database that was last closed with `isMovedAfterClose`, and so has all its rows. */
 export function removeLmdbJournal(path: string): void {
   removeJournal(journalPath(path));
@@ -132,7 +135,7 @@ export function removeLmdbJournal(path: string): void {
 
 class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   readonly realPath: string;
-  readonly #options: Required<LmdbStorageOptions>;
+  readonly #options: Required<Omit<LmdbStorageOptions, "listedIn">>;
   /** Undefined for a state that can be rebuilt, because the lock of its log protects it. */
   readonly #lock: StorageLock | undefined;
   readonly #file: LmdbFile;
@@ -140,6 +143,9 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   readonly #transactor: Transactor<OverlayTable>;
   readonly #journal: Journal | undefined;
   readonly #merger: Merger;
+  readonly #watch: DirectoryWatch;
+  /** The real path of `listedIn`. */
+  readonly #listPath: string | undefined;
   /** A merge in another thread that no flush waits for: of a lazy storage, or the last one. */
   #merging: Promise<unknown> | undefined;
   readonly #views = new Set<LmdbView>();
@@ -155,6 +161,8 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
 
   constructor(options: LmdbStorageOptions) {
     this.realPath = realPath(options.path);
+    this.#watch = new DirectoryWatch(dirname(options.path));
+    this.#listPath = options.listedIn === undefined ? undefined : realPath(options.listedIn);
     this.#options = {
       overlayBytesMax: OVERLAY_BYTES_MAX,
       journalBytesMax: JOURNAL_BYTES_MAX,
@@ -224,6 +232,16 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
     else await this.#transactor.flush();
     // This bounds the overlay. It is not part of the commit, during which the storage cannot be rolled back.
     if (this.#merging && this.#merger.isDue) await this.#merging;
+  }
+
+  assertInPlace(): void {
+    if (this.#transactor.hasEnded) return;
+    const { path } = this.#options;
+    try {
+      if (!this.#file.isInPlace || this.#journal?.isInPlace === false) throw wasMoved(path);
+    } catch (error) {
+      throw toWriteError(error, { file: path });
+    }
   }
 
   async writeOut(): Promise<void> {
@@ -379,6 +397,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   }
 
   #mergeIdle(): void {
+    this.assertInPlace();
     try {
       this.#merger.tryMerge(this.#journal);
     } catch (cause) {
@@ -424,6 +443,8 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
 
   async #writeJournal(journal: Journal): Promise<void> {
     if (this.#idleFault) throw this.#idleFault;
+    this.#assertStillInPlace(journal);
+    if (this.#listPath !== undefined) openPaths.get(this.#listPath)?.assertInPlace();
     const { frameBytesMax, journalBytesMax } = this.#options;
     const merger = this.#merger;
     const changed = [...this.#tables.values()]
@@ -438,8 +459,22 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
         if (await merger.tryMergeInBackground(journal)) return;
       } else if (merger.tryMerge(journal)) return;
       else if (mustMerge) throw merger.fault!;
+      this.assertInPlace();
     }
     await journal.append(changed.map(({ name, overlay }) => ({ table: name, rows: overlay.seal() })));
+  }
+
+  /** A cheaper `assertInPlace` for flushes in quick succession. */
+  #assertStillInPlace(journal: Journal): void {
+    try {
+      // Right after a merge, an older copy of the storage may have the same journal.
+      if (journal.bytes > 0 && this.#watch.isUnchanged() && journal.hasLastFrame) return;
+      const found = statSync(dirname(this.#options.path), { throwIfNoEntry: false });
+      this.assertInPlace();
+      this.#watch.noteChecked(found);
+    } catch (error) {
+      throw toWriteError(error, { file: this.#options.path });
+    }
   }
 
   async #checkpointAndDefragment(): Promise<void> {
@@ -460,6 +495,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
 
   async #writeCheckpoint(): Promise<void> {
     this.#transactor.assertReadable();
+    this.assertInPlace();
     const bytes = this.bytesPending();
     if (bytes === 0) return;
     await this.#merger.checkpoint();
@@ -488,16 +524,20 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
   }
 
   async #close(): Promise<void> {
+    let isIntact = true;
     try {
       await this.#transactor.close();
       await this.#merging;
       await this.#mergeLast();
+    } catch (error) {
+      isIntact = !wasReplaced(error);
+      throw error;
     } finally {
       this.#transactor.release();
       for (const view of this.#views) view.close();
       await this.#file.close();
       this.#journal?.close();
-      if (this.#hasJournal && !this.#file.damage) clearSuspect(this.#options.path);
+      if (this.#hasJournal && isIntact && !this.#file.damage) clearSuspect(this.#options.path);
       this.#lock?.release();
       openPaths.delete(this.realPath);
       if (this.#options.removesDamagedFile && this.#file.damage && this.#file.isAtPath)
@@ -514,7 +554,7 @@ class OverlaidLmdb implements LmdbStorage, CheckpointedStorage {
       if (!this.#journal && this.#options.syncsOnClose) await syncInBackground(this.#options.path);
     } catch (error) {
       // The journal keeps unmerged rows, as long as it stays beside the file.
-      if (!this.#journal || this.#options.isMovedAfterClose) throw error;
+      if (!this.#journal || this.#options.isMovedAfterClose || wasReplaced(error)) throw error;
     }
   }
 }

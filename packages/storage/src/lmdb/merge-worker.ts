@@ -7,6 +7,8 @@ import { parentPort } from "node:worker_threads";
 import { LatticeError } from "@lattice/model";
 import type { CopyOptions, MergeOptions, WorkerAnswer, WorkerRequest } from "./background-merge.ts";
 import { ChangeBuffer } from "./overlay/change-buffer.ts";
+import { wasMoved } from "./fault.ts";
+import { matchesStamp, type FileStamp } from "./file-stamp.ts";
 import { LmdbFile } from "./lmdb-file.ts";
 
 parentPort!.on("message", (request: WorkerRequest) => {
@@ -25,8 +27,8 @@ async function answer(request: WorkerRequest): Promise<WorkerAnswer> {
   }
 }
 
-async function copy({ path, tables, to }: CopyOptions): Promise<void> {
-  const file = openShared(path, tables);
+async function copy({ path, stamp, tables, to }: CopyOptions): Promise<void> {
+  const file = openShared(path, stamp, tables);
   try {
     file.copyTo(to);
   } finally {
@@ -35,12 +37,13 @@ async function copy({ path, tables, to }: CopyOptions): Promise<void> {
 }
 
 /** Opens a file that the requesting thread has open too. Threads of a process share LMDB's data about a file, and its flags. */
-function openShared(path: string, tables: readonly string[]): LmdbFile {
+function openShared(path: string, stamp: FileStamp, tables: readonly string[]): LmdbFile {
+  if (!matchesStamp(path, stamp)) throw wasMoved(path);
   return LmdbFile.open({ path, tables, sync: true, isShared: true });
 }
 
-async function merge({ path, generation, changes }: MergeOptions): Promise<void> {
-  const file = openShared(path, [...changes.keys()]);
+async function merge({ path, stamp, generation, changes }: MergeOptions): Promise<void> {
+  const file = openShared(path, stamp, [...changes.keys()]);
   try {
     file.write(generation ?? file.generation, () => {
       for (const [name, table] of file.tables) {

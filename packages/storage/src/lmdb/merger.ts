@@ -72,8 +72,9 @@ export class Merger {
   get prefersBackground(): boolean {
     if (this.#fault !== undefined || this.bytesPending <= this.#inPlaceBytesLeft) return false;
     const { file } = this.#options;
+    if (file.damage !== undefined || !file.isInPlace) return false;
     const bytes = this.#mergeBytesMax();
-    return file.damage === undefined && file.isAtPath && file.hasPlenty(bytes) && file.canGrowBy(bytes);
+    return file.hasPlenty(bytes) && file.canGrowBy(bytes);
   }
 
   /**
@@ -127,7 +128,9 @@ export class Merger {
     const { file, tables } = this.#options;
     const changes = new Map(tables.flatMap((table) => table.freeze()));
     try {
-      const merged = mergeInBackground({ path: file.path, generation: journal?.generation, changes });
+      const merged = file.lend((stamp) =>
+        mergeInBackground({ path: file.path, stamp, generation: journal?.generation, changes }),
+      );
       // The next line handles the error.
       this.#background = merged.catch(() => {});
       await merged;
@@ -157,6 +160,7 @@ export class Merger {
   #prepare(): void {
     const { file, hasViews } = this.#options;
     if (file.damage !== undefined) throw file.damage;
+    file.assertInPlace();
     file.reserve(this.#mergeBytesMax());
     file.recover({ hasViews: hasViews() });
   }

@@ -3,7 +3,7 @@
  *
  *  1. The journal is locked from before the first read until everything is closed. Without a journal, the
  *     owner of the directory must ensure this.
- *  2. Release 0.1 does not check that lock. But LMDB takes a shared lock on the first byte of its
+ *  2. Other programs that use LMDB do not check that lock. But LMDB takes a shared lock on the first byte of its
  *     lock file in each process that has the file open. This class takes an exclusive lock on the same
  *     byte. That fails if another program has the file open, and programs that open it later wait in LMDB
  *     until this storage is closed.
@@ -70,13 +70,14 @@ export class StorageLock {
     if (this.#shared !== undefined) closeSync(this.#shared);
     if (this.#journal === undefined) return;
     // An empty journal was only created for the lock.
-    if (fstatSync(this.#journal).size === 0) rmSync(this.#options.journal!, { force: true });
+    const path = this.#options.journal!;
+    if (fstatSync(this.#journal).size === 0 && isAt(path, this.#journal)) rmSync(path, { force: true });
     closeSync(this.#journal);
   }
 }
 
 /** Whether another process has an LMDB file open. This process must not have it open. */
-export function isOpenElsewhere(path: string): boolean {
+function isOpenElsewhere(path: string): boolean {
   if (!existsSync(lmdbLockPath(path))) return false;
   const fd = openSync(lmdbLockPath(path), "r+");
   try {

@@ -1,5 +1,12 @@
 /** Defines a store type whose operations, state and value are JSON, so that it needs no .proto file. */
-import { checkOptions, fromHex, LatticeError, toHex } from "@lattice/model";
+import {
+  APPLIED_DEPTH_MAX,
+  checkOptions,
+  fromHex,
+  isStackOverflow,
+  LatticeError,
+  toHex,
+} from "@lattice/model";
 import type { CommandContext } from "../context.ts";
 import { defineStore } from "../define-store.ts";
 import { Refusal, type StateReader } from "../state.ts";
@@ -9,7 +16,8 @@ import { answersOf, resultText, type Answering, type JsonQueries, type QueriesOf
 import { readMethods } from "./read-methods.ts";
 import { jsonService } from "./json-service.ts";
 import { decodeEntry, jsonReader, jsonState, type JsonStateReader } from "./json-state.ts";
-import { validateToStore } from "./validate.ts";
+import { jsonText } from "./json-text.ts";
+import { DEPTH_MAX, tooLong, validateToStore, type Verdict } from "./validate.ts";
 
 type Definition = JsonStoreDefinition<any, any, unknown>;
 
@@ -57,7 +65,11 @@ export function jsonStoreOf<Input extends object, Op, Value, Row, Queries extend
     ...engine.hooks,
     replaceIds: ({ op }, newIdOf) => ({ op: op.replace(ID, (id) => toHex(newIdOf(fromHex(id)!))) }),
     ...(tracksSeen && { idsInState }),
-    ...(recreate && { recreate: (read) => Array.from(recreate(readerOf(read)), encode) }),
+    // A copy must carry all that the state holds, which may be deeper than one new operation.
+    ...(recreate && {
+      recreate: (read) =>
+        Array.from(recreate(readerOf(read)), (op) => encodeOp(definition, engine, op, APPLIED_DEPTH_MAX)),
+    }),
     ...(describe && { describe: (op) => describe(decodeOp(definition, op) as Op) }),
     convertRow:
       convertRow &&
@@ -69,7 +81,7 @@ export function jsonStoreOf<Input extends object, Op, Value, Row, Queries extend
   // A query may show any entry. But `recreate` may leave some out on purpose, such as tombstones.
   const comparesEntries = Object.keys(definition.queries ?? {}).length > 0 && recreate === undefined;
   const contentOf = (read: StateReader): string =>
-    (comparesEntries ? JSON.stringify(readerOf(read).entries()) : valueOf(definition, read)).replace(ID, "");
+    (comparesEntries ? jsonText(readerOf(read).entries()) : valueOf(definition, read)).replace(ID, "");
   const queryOf = (name: string): Answering => {
     const query = answers.get(name);
     if (query !== undefined) return query;
@@ -87,9 +99,19 @@ export function jsonStoreOf<Input extends object, Op, Value, Row, Queries extend
 function checkDefinition(definition: Definition): void {
   checkOptions("defineJsonStore", definition, {
     type: "string",
+    op: "any?",
     apply: "function",
     read: "function",
     queries: "object?",
+    tracksSeen: "boolean?",
+    tracksPeople: "boolean?",
+    applyCut: "function?",
+    recreate: "function?",
+    window: "string|number?",
+    schema: "number?",
+    layout: "number?",
+    convertRow: "function?",
+    describe: "function?",
   });
   const { op } = definition as Partial<Definition>;
   if (op?.["~standard"] === undefined)
@@ -103,11 +125,13 @@ async function submit(
   context: CommandContext<Payload>,
   text: string,
 ): Promise<object> {
-  const payload = encodeOp(definition, engine, parse(text || "{}"));
+  const payload = payloadOf(definition, tooLong(text) ?? validateToStore(engine.op, parse(text || "{}")));
   try {
     engine.tryOut(context, payload);
   } catch (error) {
     if (error instanceof Refusal) throw invalid(definition, error.message);
+    if (isStackOverflow(error))
+      throw invalid(definition, "apply has run out of stack: use a loop instead of recursion");
     if (error instanceof LatticeError || engine.refusals === undefined) throw error;
     const why = error instanceof Error ? error.message : String(error);
     throw invalid(definition, `apply has failed: ${why}`);
@@ -117,10 +141,19 @@ async function submit(
 }
 
 /** Stores the schema's result, so that only the author works out a default. */
-function encodeOp(definition: Definition, engine: Engine, op: unknown): Payload {
-  const verdict = validateToStore(engine.op, op);
-  if (verdict.problem !== undefined) throw invalid(definition, `invalid operation: ${verdict.problem}`);
-  return { op: JSON.stringify(verdict.value) };
+function encodeOp(
+  definition: Definition,
+  engine: Engine,
+  op: unknown,
+  depthMax: number = DEPTH_MAX,
+): Payload {
+  return payloadOf(definition, validateToStore(engine.op, op, depthMax));
+}
+
+function payloadOf(definition: Definition, verdict: Verdict): Payload {
+  if (verdict.problem === undefined) return { op: JSON.stringify(verdict.value) };
+  const code = verdict.excess === "size" ? "too-large" : "invalid-argument";
+  throw new LatticeError(code, `${definition.type}: invalid operation: ${verdict.problem}`);
 }
 
 function valueOf(definition: Definition, read: StateReader | undefined): string {
@@ -129,7 +162,7 @@ function valueOf(definition: Definition, read: StateReader | undefined): string 
 
 function* idsInState(read: StateReader): Iterable<Uint8Array> {
   for (const row of read.table(TABLE).range())
-    for (const [id] of JSON.stringify(decodeEntry(row)).matchAll(ID)) yield fromHex(id)!;
+    for (const [id] of jsonText(decodeEntry(row)).matchAll(ID)) yield fromHex(id)!;
 }
 
 function readerOf(read: StateReader | undefined): JsonStateReader {

@@ -1,11 +1,11 @@
 /** Runs the `apply` of a JSON type. This engine applies each operation once, when it arrives. */
-import { fromHex, ID_BYTES, toHex } from "@lattice/model";
+import { APPLIED_DEPTH_MAX, assertStackFor, fromHex, ID_BYTES, isStackOverflow, toHex } from "@lattice/model";
 import type { CommandContext } from "../context.ts";
 import type { StoreDefinition } from "../define-store.ts";
 import { Refusal, type Op, type StateReader, type StateTx } from "../state.ts";
 import type { EngineOptions, JsonWrite } from "./engine-options.ts";
-import { draftOf, jsonReader, jsonState } from "./json-state.ts";
-import { validate, type Validator } from "./validate.ts";
+import { assertApplicable, draftOf, jsonReader, jsonState } from "./json-state.ts";
+import { depthOf, validate, type Validator } from "./validate.ts";
 
 export type Payload = { op: string };
 
@@ -50,7 +50,9 @@ export function engineOf(options: EngineOptions): Engine {
   const applying =
     (reduce: EngineOptions["apply"]) =>
     (tx: StateTx, op: Op<Payload>): true[] => {
-      assertDone(reduce(jsonState(tx.table(TABLE)), decodeOp(options, op.payload), writeOf(options, op)));
+      const value = parse(op.payload.op);
+      assertApplicable(value, op.payload.op.length);
+      assertDone(reduce(jsonState(tx.table(TABLE)), checkedOp(options, value), writeOf(options, op)));
       return [true];
     };
   return {
@@ -78,16 +80,24 @@ export function engineOf(options: EngineOptions): Engine {
 }
 
 export function decodeOp(options: EngineOptions, { op }: Payload): unknown {
-  const verdict = validate(options.op, parse(op));
+  return checkedOp(options, parse(op));
+}
+
+function checkedOp(options: EngineOptions, value: unknown): unknown {
+  const verdict = validate(options.op, value);
+  if (verdict.problem === undefined) return verdict.value;
+  // Some libraries hide what their schema has thrown, so only a trial shows whether the stack was too small.
+  if (verdict.hasThrown === true) assertStackFor(depthOf(value, APPLIED_DEPTH_MAX));
   // The message becomes part of the state, and a validator's words depend on its version and language.
-  if (verdict.problem !== undefined) throw new Refusal("the operation fails its schema");
-  return verdict.value;
+  throw new Refusal("the operation fails its schema");
 }
 
 export function parse(text: string): unknown {
   try {
     return JSON.parse(text);
-  } catch {
+  } catch (error) {
+    // The parsers of some engines recurse.
+    if (isStackOverflow(error)) throw error;
     // The schema rejects this.
     return null;
   }

@@ -2,9 +2,10 @@
 import { LatticeError } from "@lattice/model";
 import { Refusal, type StateReader } from "../state.ts";
 import { parse, TABLE, type Engine } from "./engine.ts";
-import { jsonReader, sortedJson, type JsonStateReader } from "./json-state.ts";
+import { jsonReader, type JsonStateReader } from "./json-state.ts";
+import { jsonText, sortedJson } from "./json-text.ts";
 import { refusalFilter } from "./refusal-filter.ts";
-import { strangerIn, validate, type Validator } from "./validate.ts";
+import { DEPTH_MAX, strangerIn, tooDeep, tooLong, validate, type Validator } from "./validate.ts";
 
 /** The arguments and the result of each query of a type, by its name. */
 export type JsonQueries = Readonly<Record<string, { readonly args: unknown; readonly result: unknown }>>;
@@ -77,13 +78,16 @@ function answering({ type, name }: { type: string; name: string }, schema: Valid
   const invalid = (problem: string): LatticeError =>
     new LatticeError("invalid-argument", `${type}: invalid arguments for ${name}: ${problem}`);
   const decode = (text: string): unknown => {
-    const verdict = validate(schema, parse(text || "{}"));
+    const excess = tooLong(text);
+    if (excess !== undefined) throw invalid(excess.problem);
+    const args = parse(text || "{}");
+    const verdict = tooDeep(args, DEPTH_MAX) ?? validate(schema, args);
     if (verdict.problem !== undefined) throw invalid(verdict.problem);
     return verdict.value;
   };
   return {
     encode(args = {}) {
-      const stranger = strangerIn(args, []);
+      const stranger = strangerIn(args);
       if (stranger !== undefined) throw invalid(`they must be JSON, not ${stranger}`);
       const text = sortedJson(args);
       decode(text);
@@ -110,7 +114,7 @@ function problemOf(name: string, query: Partial<Query> | undefined): string | un
 /** `source` names the function that has returned the value. */
 export function resultText(source: string, result: unknown): string {
   const value = result ?? null;
-  const stranger = strangerIn(value, []);
-  if (stranger === undefined) return JSON.stringify(value);
+  const stranger = strangerIn(value);
+  if (stranger === undefined) return jsonText(value);
   throw new LatticeError("internal", `${source} must return JSON, not ${stranger}`);
 }

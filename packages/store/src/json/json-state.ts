@@ -1,8 +1,9 @@
 /** A table as a map from texts to JSON. Core. */
-import { compareBytes, utf8 } from "@lattice/model";
+import { APPLIED_DEPTH_MAX, compareBytes, LatticeError, utf8 } from "@lattice/model";
 import { damagedState } from "../damaged-state.ts";
 import { Refusal, type StateTable, type StateTableReader } from "../state.ts";
-import { isPlainObject, strangerIn } from "./validate.ts";
+import { sortedJson } from "./json-text.ts";
+import { strangerIn, tooDeep } from "./validate.ts";
 
 /** Values are copies, so a change counts only after `set`. */
 export interface JsonStateReader<Row = any> {
@@ -71,24 +72,24 @@ function keyOf(key: string): Uint8Array {
 }
 
 function encodeRow(key: string, value: unknown): Uint8Array {
-  if (strangerIn(value, []) !== undefined)
+  if (strangerIn(value) !== undefined)
     throw new Refusal(
       "the state can hold only JSON: set a text, a finite number, a boolean, null, an array or a plain object",
     );
   // Nodes add the fields of an object in different orders, and must still have the same bytes.
   const row = utf8(sortedJson(value));
+  assertApplicable(value, row.length);
   if (keyOf(key).length > KEY_BYTES_MAX || row.length > ROW_BYTES_MAX)
     throw new Refusal("the entry is too large: keep keys below 4 KiB, and values below 1 MiB");
   return row;
 }
 
-/** Like `JSON.stringify`, but the order in which fields were added does not matter. */
-export function sortedJson(value: unknown): string {
-  return JSON.stringify(value, (_, part: unknown) =>
-    isPlainObject(part)
-      ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : part,
-  );
+/** Throws if a value, whose JSON has this length, is too deep to count on any node. */
+export function assertApplicable(value: unknown, length: number): void {
+  // Each level takes two brackets.
+  const excess = length > 2 * APPLIED_DEPTH_MAX ? tooDeep(value, APPLIED_DEPTH_MAX) : undefined;
+  // The state records the words of a `Refusal`. Nodes without this limit record none, because their stack overflows.
+  if (excess !== undefined) throw new LatticeError("too-large", `invalid value: ${excess.problem}`);
 }
 
 function decodeRow(row: Uint8Array): unknown {

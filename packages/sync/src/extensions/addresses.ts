@@ -1,7 +1,6 @@
-/** Tells the peer once where the members are, in the unsigned form that all releases understand. */
+/** Tells the peer once where the members are, in an unsigned form. */
 import type { sync } from "@lattice/proto";
 import type { SessionExtension, SharedPort } from "../extension.ts";
-import { readableAddresses } from "../compat/short-addresses.ts";
 
 export interface AddressExchange {
   /** The addresses of all members, including this node. */
@@ -11,10 +10,7 @@ export interface AddressExchange {
 
 export function addresses(session: SharedPort, book: AddressExchange): SessionExtension {
   return {
-    open: () => {
-      const peers = readableAddresses(book.list(), session.software!.level);
-      session.send({ oneofKind: "addresses", addresses: { peers } });
-    },
+    open: () => session.send({ oneofKind: "addresses", addresses: { peers: book.list() } }),
     receive: { addresses: ({ peers }) => book.learn(peers) },
   };
 }

@@ -47,7 +47,7 @@ export class SnapshotExtension implements SessionExtension {
     throw new LatticeError("unavailable", "the peer does not send its snapshot");
   }
 
-  /** Undefined if the peer does not offer the archive of this checkpoint. Older releases never do. */
+  /** Undefined if the peer does not offer the archive of this checkpoint. */
   async offerOf(archive: Uint8Array): Promise<sync.ArchiveOffer | undefined> {
     return (await this.#ask({ index: 0, archive })).offer;
   }

@@ -8,18 +8,12 @@ export * as rowsV1 from "./gen/lattice/rows/v1/rows.ts";
 export {
   CHOICE_COUNT_MAX,
   CONDITION_COUNT_MAX,
-  ELEMENT_BYTES_MAX,
-  FILE_LABEL_BYTES_MAX,
-  ID_BYTES_MAX,
   NAME_BYTES_MAX,
   ORDER_COUNT_MAX,
   PRESENCE_BYTES_MAX,
   QUERY_COUNT_MAX,
-  ROW_BYTES_MAX,
-  ROW_ENTRY_COUNT_MAX,
   VALUE_BYTES_MAX,
   VALUE_DEPTH_MAX,
-  WRITE_BYTES_MAX,
 } from "./limits.ts";
 export { checkFieldName, checkRowId, checkTableName } from "./names.ts";
 export {
@@ -48,7 +42,6 @@ export {
   shownName,
   shortAuthor,
   storedName,
-  WRITE_RULES,
   type WriteRule,
 } from "./rules.ts";
 export { ROWS_TYPE } from "./type-name.ts";

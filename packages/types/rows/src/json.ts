@@ -4,8 +4,8 @@
  * Tables store each value as *canonical* JSON, which is what `JSON.stringify` writes. So equal values have equal texts,
  * and nodes can compare them without parsing. Every node must give the same verdict on a text, whatever its engine.
  */
-import { LatticeError } from "@lattice/model";
-import { VALUE_DEPTH_MAX } from "./limits.ts";
+import { isStackOverflow, LatticeError } from "@lattice/model";
+import { BRACKET_COUNT_MAX, VALUE_DEPTH_MAX } from "./limits.ts";
 import type { Json } from "./query.ts";
 
 export type JsonObject = Readonly<Record<string, Json>>;
@@ -27,12 +27,13 @@ const SIMPLE_UNIT_COUNT_MAX = 1024;
 /** Whether `JSON.stringify` would write this text. Malformed or too deeply nested JSON gives false. */
 export function isCanonical(text: string): boolean {
   if (text.length <= SIMPLE_UNIT_COUNT_MAX && SIMPLE_VALUE.test(text)) return true;
-  if ((text[0] === "[" || text[0] === "{") && depthOf(text) > VALUE_DEPTH_MAX) return false;
+  if ((text[0] === "[" || text[0] === "{") && measure(text).depth > VALUE_DEPTH_MAX) return false;
   try {
     // The line above checks the depth only if a bracket comes first. So a text that starts with white space must not
     // reach the parser. It is not canonical anyway.
     return text[0]! > " " && JSON.stringify(JSON.parse(text)) === text;
-  } catch {
+  } catch (error) {
+    if (isStackOverflow(error)) throw error;
     // The text is not JSON.
     return false;
   }
@@ -59,11 +60,14 @@ export function parseJson(text: string, what: string, depthMax: number = VALUE_D
   // two characters for each level.
   const hasInnerBrackets = text.includes("[", 1) || text.includes("{", 1);
   const mayBeTooDeep = hasInnerBrackets && text.length > 2 * depthMax;
-  if (mayBeTooDeep && depthOf(text) > depthMax)
+  const { depth, bracketCount } = mayBeTooDeep ? measure(text) : { depth: 0, bracketCount: 0 };
+  if (depth > depthMax)
     throw new LatticeError(
       "too-large",
       `a value in ${what} is nested more than ${VALUE_DEPTH_MAX} levels deep`,
     );
+  if (bracketCount > BRACKET_COUNT_MAX)
+    throw new LatticeError("too-large", `${what} may have at most ${BRACKET_COUNT_MAX} arrays and objects`);
 
   let value: Json;
   try {
@@ -86,9 +90,11 @@ function hasOnlyFiniteNumbers(value: Json): boolean {
 }
 
 /**
- * Counts the levels of brackets. It does not parse, because the depth at which a parser fails differs between machines.
+ * Counts the opening brackets and their levels. It does not parse, because the depth at which a parser fails differs
+ * between machines.
  */
-function depthOf(text: string): number {
+function measure(text: string): { depth: number; bracketCount: number } {
+  let bracketCount = 0;
   let depth = 0;
   let deepest = 0;
   let isInQuotes = false;
@@ -100,11 +106,12 @@ function depthOf(text: string): number {
       // The letter after a backslash is escaped, and may be a quote.
       if (letter === "\\") at += 1;
     } else if (letter === "[" || letter === "{") {
+      bracketCount += 1;
       depth += 1;
       deepest = Math.max(deepest, depth);
     } else if (letter === "]" || letter === "}") {
       depth -= 1;
     }
   }
-  return deepest;
+  return { depth: deepest, bracketCount };
 }

@@ -18,6 +18,8 @@ export const ID_BYTES_MAX = 100;
 export const VALUE_BYTES_MAX = 256 << 10;
 /** The levels of arrays and objects within a value. */
 export const VALUE_DEPTH_MAX = 32;
+/** The arrays and objects in one JSON text of a request, each of which takes far more memory than text. No write holds more. */
+export const BRACKET_COUNT_MAX = 500_000;
 /** An element of a set, as JSON. */
 export const ELEMENT_BYTES_MAX = 512;
 /** The name of a file, and also its media type. */

@@ -41,31 +41,38 @@ interface RowInState {
 const PART_BYTES = WRITE_BYTES_MAX / 2;
 
 /** `relations` is the JSON of an app's refs to parent rows. The rows that deleted parents hide are then left out. */
-export function* recreate(
+export function recreate(
   read: StateReader,
   warn: Warn,
   target?: StateReader,
   relations = "[]",
 ): Iterable<RowsOp> {
-  const hidden = hiddenIn(read, relations);
+  function* writes(): Iterable<RowWrite> {
+    const hidden = hiddenIn(read, relations);
+    for (const row of allRows(read)) {
+      // A sealed value opens only in this team, and with its author.
+      if (!row.exists || isHidden(hidden, row) || isCircleTable(row.table)) continue;
+      yield* writesFor({ read, row }, target, warn);
+    }
+  }
+  return inOps(writes());
+}
+
+/** The writes of a row must come one after the other. */
+export function* inOps(writes: Iterable<RowWrite>): Iterable<RowsOp> {
   let batch: RowWrite[] = [];
   let bytes = 0;
-  for (const row of allRows(read)) {
-    // A sealed value opens only in this team, and with its author.
-    if (!row.exists || isHidden(hidden, row) || isCircleTable(row.table)) continue;
-
-    for (const write of writesFor({ read, row }, target, warn)) {
-      // An op may name each row only once. The writes of a row come one after the other.
-      const repeatsRow = batch.length > 0 && rowKey(batch.at(-1)!) === rowKey(write);
-      const writeBytes = rowBytes(write);
-      if (repeatsRow || batch.length === BATCH_ROW_COUNT_MAX || bytes + writeBytes > WRITE_BYTES_MAX) {
-        yield opOf(batch);
-        batch = [];
-        bytes = 0;
-      }
-      batch.push(write);
-      bytes += writeBytes;
+  for (const write of writes) {
+    // An op may name each row only once.
+    const repeatsRow = batch.length > 0 && rowKey(batch.at(-1)!) === rowKey(write);
+    const writeBytes = rowBytes(write);
+    if (repeatsRow || batch.length === BATCH_ROW_COUNT_MAX || bytes + writeBytes > WRITE_BYTES_MAX) {
+      yield opOf(batch);
+      batch = [];
+      bytes = 0;
     }
+    batch.push(write);
+    bytes += writeBytes;
   }
   if (batch.length > 0) yield opOf(batch);
 }
@@ -174,14 +181,14 @@ function* mergingWrites(from: RowInState, to: RowInState, warn: Warn): Iterable<
  * A file has another hash in each encrypted store, so files are compared by size and name. The name of the field, which
  * `fileOf` takes first, does not matter here.
  */
-function isSameContent(one: string, other: string): boolean {
+export function isSameContent(one: string, other: string): boolean {
   if (!isFile(one) || !isFile(other)) return one === other;
   const a = fileOf("", one);
   const b = fileOf("", other);
   return a.size === b.size && a.name === b.name;
 }
 
-function* textsOf({ read, row }: RowInState, warn: Warn): Iterable<TextWrite> {
+export function* textsOf({ read, row }: RowInState, warn: Warn): Iterable<TextWrite> {
   for (const field of textFieldsOf(read, row)) {
     // `recreate` cannot wait, so the type's hook `beforeRecreate` has loaded Yjs.
     const editing = loadedEditing();
@@ -191,7 +198,7 @@ function* textsOf({ read, row }: RowInState, warn: Warn): Iterable<TextWrite> {
 }
 
 /** Concurrent writes can make a row larger than an op. It always returns at least one part. */
-function splitBySize(cells: readonly CellWrite[]): CellWrite[][] {
+export function splitBySize(cells: readonly CellWrite[]): CellWrite[][] {
   const parts: CellWrite[][] = [[]];
   let bytes = 0;
   for (const cell of cells) {
@@ -205,7 +212,7 @@ function splitBySize(cells: readonly CellWrite[]): CellWrite[][] {
   return parts;
 }
 
-function emptyWrite({ table, id }: StoredRow): RowWrite {
+export function emptyWrite({ table, id }: StoredRow): RowWrite {
   return { table, id, isDeleted: false, supersedes: [], cells: [], texts: [] };
 }
 

@@ -58,6 +58,7 @@ const importLoad = retryableImport(() => import("./methods/load.ts"));
 const importDump = retryableImport(() => import("./methods/dump.ts"));
 const importPast = retryableImport(() => import("./write/past.ts"));
 const importErasure = retryableImport(() => import("./write/prepare-erasure.ts"));
+const importMove = retryableImport(() => import("./write/move-rows.ts"));
 const importActivity = retryableImport(() => import("./activity/activity.ts"));
 const importChanges = retryableImport(() => import("./news/changes.ts"));
 const importUnread = retryableImport(() => import("./news/follow-unread.ts"));
@@ -100,6 +101,7 @@ export const rows: StoreType<RowsClient> = defineStore({
   beforeRecreate: loadEditing,
   recreate,
   notRecreated,
+  loadMove: async () => (await Promise.all([importMove(), loadEditing()]))[0].moveRows,
   describe,
   past: {
     async *restore(context, task) {
@@ -120,9 +122,7 @@ export const rows: StoreType<RowsClient> = defineStore({
     attach: withTypedTableName(attach),
     load: withTypedTableName(async (context, request) => (await importLoad()).load(context, request)),
     write: writeAnywhere,
-    // A request with `relations`, which let deleted parents hide rows, goes to a method named "…Related". A node of
-    // release 0.4 lacks those and refuses the call, whereas it would silently ignore the field. So `write` and `follow`
-    // have two names each.
+    // The API documents two names each for `write` and `follow`.
     writeRelated: writeAnywhere,
     deleteHidden: commandWithCircles("deleteHidden", deleteHidden),
     clearCircle: async (context, request) => (await loadCircles()).clearCircle(context, request),

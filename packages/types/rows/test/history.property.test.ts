@@ -121,7 +121,8 @@ async function expectModel(
   const request = { table: "t", where: JSON.stringify(where), orderBy, limit, defaults: "{}" };
   const found = (await select(on, request)).map(({ id, fields }) => ({ id, ...JSON.parse(fields) }));
   expect(found).toEqual(expected.slice(0, limit || undefined));
-  expect((await on.methods.count(request)).count).toBe(expected.length);
+  const { orderBy: _orderBy, limit: _limit, ...counted } = request;
+  expect((await on.methods.count(counted)).count).toBe(expected.length);
 }
 
 function converted({ state }: Replica): MemoryState {

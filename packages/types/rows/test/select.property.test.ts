@@ -139,7 +139,8 @@ test("queries, counts and pages give what the plain rules give", async () => {
         const ids = expected(defaults);
         expect(result!.rows.map((each) => each.id)).toEqual(ids.slice(0, limit || undefined));
         expect(result!.hasMore).toBe(limit > 0 && ids.length > limit);
-        expect((await ann.methods.count(request)).count).toBe(ids.length);
+        const { orderBy: _orderBy, limit: _limit, ...counted } = request;
+        expect((await ann.methods.count(counted)).count).toBe(ids.length);
         const isKnown = (field: string): boolean => plain.some((each) => orderTermOf(field).field in each);
         if (!["id", ...allConditions(where).map(([field]) => field), ...orderBy].every(isKnown)) continue;
         // List refuses a condition that fits no value of its field, as a person's mistake.

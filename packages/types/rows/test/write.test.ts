@@ -1,6 +1,7 @@
 import type { FileRef } from "@lattice/store";
 import { describe, expect, test } from "vitest";
-import { ROW_ENTRY_COUNT_MAX, rows, VALUE_BYTES_MAX } from "../src/index.ts";
+import { rows, VALUE_BYTES_MAX } from "../src/index.ts";
+import { ROW_ENTRY_COUNT_MAX } from "../src/limits.ts";
 import {
   changeOf,
   DELETE,

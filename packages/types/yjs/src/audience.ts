@@ -4,6 +4,7 @@ import { toHexString } from "lib0/buffer";
 import { digest } from "lib0/hash/sha256";
 import { SetAwarenessRequest, type Audience, type Editor } from "./gen/lattice/yjs/v1/yjs.ts";
 import { holdPresence } from "./hold-presence.ts";
+import { AWARENESS_BYTES_MAX } from "./limits.ts";
 import { checkName } from "./rows.ts";
 
 type Cursor = Pick<SetAwarenessRequest, "name" | "editor">;
@@ -11,6 +12,11 @@ type Cursor = Pick<SetAwarenessRequest, "name" | "editor">;
 export function setAwareness(presence: Presence, request: SetAwarenessRequest): void {
   const { name, client, clock, state, editor } = request;
   checkName(name);
+  if (state.length > AWARENESS_BYTES_MAX)
+    throw new LatticeError(
+      "too-large",
+      `an awareness state is over the limit of ${AWARENESS_BYTES_MAX} bytes`,
+    );
   if (state !== "" && !isJsonObject(state))
     throw new LatticeError("invalid-argument", "an awareness state must be a JSON object");
   const value = SetAwarenessRequest.toBinary({ name, client, clock, state, editor: "" });

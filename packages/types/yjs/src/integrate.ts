@@ -1,6 +1,6 @@
 import * as Y from "yjs";
 import { DEPTH_MAX } from "./limits.ts";
-import type { Struct, Update } from "./update.ts";
+import { assertIsVerdict, type Struct, type Update } from "./update.ts";
 
 /**
  * Applies an update that `fits`, and returns what it has changed. Returns undefined if the update has broken the document,
@@ -16,7 +16,8 @@ export function integrate(doc: Y.Doc, update: Update, bytes: Uint8Array): Uint8A
     const { store } = doc;
     const isWhole = store.pendingStructs === null && store.pendingDs === null;
     return isWhole && update.structs.every((struct) => isInPlace(struct, doc)) ? changes : undefined;
-  } catch {
+  } catch (error) {
+    assertIsVerdict(error);
     return undefined;
   } finally {
     doc.off("update", note);

@@ -1,6 +1,8 @@
 export const NAME_BYTES_MAX = 256;
 /** A larger update takes several writes, or several events of a stream. */
 export const PART_BYTES_MAX = 512 << 10;
+/** No presence holds more. */
+export const AWARENESS_BYTES_MAX = 8 << 10;
 export const GROUP_BYTES = 16;
 export const KEPT_GROUPS_MAX = 1024;
 export const PAGE_COUNT = 1000;

@@ -1,4 +1,5 @@
 /** Parses documents when they are first used, and keeps them up to date. */
+import { isStackOverflow } from "@lattice/store/internal/stack";
 import { compareBytes, type Cache, type QueryContext, type StateReader } from "@lattice/store";
 import type { DocumentOp } from "./gen/lattice/yjs/v1/yjs.ts";
 import { OPEN_DOCUMENTS_MAX } from "./limits.ts";
@@ -22,7 +23,15 @@ const openDocuments: Cache<DocumentOp, OpenDocuments> = {
   build: (read) => ({ byName: new Map(), cutCount: read.table(CUTS).count() }),
   update({ byName }, { author, payload: { name, update, part, snapshot } }) {
     if (part !== undefined || snapshot !== undefined) byName.delete(name);
-    byName.get(name)?.parsed.add({ author, update: new Uint8Array(update), isSnapshot: false, isCut: false });
+    try {
+      byName
+        .get(name)
+        ?.parsed.add({ author, update: new Uint8Array(update), isSnapshot: false, isCut: false });
+    } catch (error) {
+      if (!isStackOverflow(error)) throw error;
+      // The document has half of the update. The next read parses it again, and reports the error if it recurs.
+      byName.delete(name);
+    }
   },
 };
 

@@ -1,4 +1,5 @@
 /** Yjs updates in their decoded form. Yjs trusts its input, so these functions check it first. */
+import { assertStackFor, isStackOverflow } from "@lattice/store/internal/stack";
 import { writeVarUint } from "lib0/encoding";
 import * as Y from "yjs";
 import { CLOCK_MAX, DEPTH_MAX } from "./limits.ts";
@@ -19,9 +20,18 @@ export function decodeUpdate(bytes: Uint8Array): Update | undefined {
     const ranges = [...ds.clients.values()].flat();
     const isSound = isInOrder(structs) && structs.every(isSoundStruct) && ranges.every(({ len }) => len > 0);
     return isSound ? { structs, ds } : undefined;
-  } catch {
+  } catch (error) {
+    assertIsVerdict(error);
     return undefined;
   }
+}
+
+/**
+ * An overflow shows that an update is too deep only if the stack has room for all that are allowed. Otherwise this throws.
+ * A level of Yjs takes less than half the stack of one in a schema library.
+ */
+export function assertIsVerdict(error: unknown): void {
+  if (isStackOverflow(error)) assertStackFor(DEPTH_MAX / 2);
 }
 
 /** Whether the document has everything that the update builds on. */

@@ -5,7 +5,7 @@ export { assertCanListen } from "./listen.ts";
 export { openFront } from "./http2/open-front.ts";
 export { openNativeFront } from "./native/open-native-front.ts";
 export { wholeAnswer } from "./whole-answer.ts";
-export { FrontLimits, type FrontLimit, type FrontLimitsOptions } from "./capacity/front-limits.ts";
+export { FrontLimits, type FrontLimit } from "./capacity/front-limits.ts";
 export { CallCounts } from "./call-counts.ts";
 export { parseGrpcTimeout } from "./grpc-timeout.ts";
 export type * from "./plain/exchange.ts";

@@ -52,7 +52,7 @@ function bind(server: Server, where: ListenOptions): Promise<void> {
   return new Promise((resolve, reject) => {
     const fail = (error: NodeJS.ErrnoException): void => reject(listenError(error, where));
     server.once("error", fail);
-    server.listen({ ...where, backlog: LISTEN_BACKLOG }, () => {
+    server.listen({ ...where, backlog: LISTEN_BACKLOG, exclusive: true }, () => {
       server.off("error", fail);
       resolve();
     });

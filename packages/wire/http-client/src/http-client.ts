@@ -19,6 +19,7 @@ import {
   type Caller,
   type LatticeClient,
 } from "@lattice/rpc/calling";
+import { checkOptions } from "@lattice/model/check-arguments";
 import { LatticeError } from "@lattice/model/errors";
 import { backOffMs, foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import type { CallOptions } from "@lattice/store/methods";
@@ -43,6 +44,12 @@ export interface HttpClientOptions {
  * reachable.
  */
 export function httpClient(options: HttpClientOptions = {}): LatticeClient {
+  checkOptions("httpClient", options, {
+    url: "string?",
+    token: "string?",
+    fetch: "function?",
+    resumeMs: "number?",
+  });
   return clientOf(new HttpCaller(options));
 }
 

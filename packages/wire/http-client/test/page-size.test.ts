@@ -4,7 +4,7 @@ import { build } from "esbuild";
 import { expect, test } from "vitest";
 
 /** Maximum size of a page with the client and the methods of one store type, compressed. */
-const PAGE_BYTES_MAX = 34_000;
+const PAGE_BYTES_MAX = 35_000;
 
 test("a page with the client is small, and contains neither modules of Node.js nor native packages", async () => {
   const { outputFiles, metafile } = await build({

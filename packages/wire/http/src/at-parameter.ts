@@ -6,8 +6,7 @@ import type { Exchange } from "./exchange.ts";
 const TIME = /^(\d{4}-\d\d-\d\d)(?:T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+ -]\d\d:\d\d))?$/;
 
 /**
- * Returns the time in milliseconds since 1970, and repeats it in the header `lattice-at`. An older node ignores the
- * parameter, and a caller can only tell by that header.
+ * Returns the time in milliseconds since 1970, and repeats it in the header `lattice-at`.
  */
 export function atOf({ query, response }: Exchange): number | undefined {
   const [text, second] = query.getAll("at");

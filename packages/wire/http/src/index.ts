@@ -1,4 +1,4 @@
-export { serveHttp, type HttpServer, type ServeHttpOptions } from "./serve-http.ts";
+export { serveHttp, type HttpServer } from "./serve-http.ts";
 export { Histogram } from "./metrics/histogram.ts";
 export { counter, gauge, type Labels, type Metric, type Sample } from "./metrics/metric.ts";
 export { PairedDevices, type DeviceStorage, type PairedDevice } from "./access/paired-devices.ts";

@@ -32,6 +32,7 @@ import { listenOnLoopback, type Listening } from "./listen.ts";
 import type { Metric } from "./metrics/metric.ts";
 import type { Access } from "./access/access.ts";
 import { LocalAccess } from "./access/local-access.ts";
+import { PairedDevices, type DeviceStorage } from "./access/paired-devices.ts";
 import { RemoteListener, type RemoteOptions } from "./access/remote-listener.ts";
 import { Secrets } from "./access/secrets.ts";
 
@@ -62,6 +63,10 @@ export interface ServeHttpOptions {
   readonly log?: Log | undefined;
   /** The words that tell the operator how to sign in. Default: neutral words. */
   readonly wording?: Wording | undefined;
+  /** The command that prints a link, for the form to sign in. */
+  readonly linkCommand?: string | undefined;
+  /** Keeps browsers signed in across restarts. Default: a restart signs them out. */
+  readonly browserStorage?: DeviceStorage | undefined;
   /** Also serves paired devices. Default: only this machine can connect. */
   readonly remote?: RemoteOptions | undefined;
   readonly limits?: Partial<HttpLimits>;
@@ -78,6 +83,8 @@ export interface HttpServer extends AsyncDisposable {
   /** Ends all calls with `closed`, then closes the connections. Can be called twice. */
   close(): Promise<void>;
 }
+
+const NO_STORAGE: DeviceStorage = { load: () => [], save: () => undefined };
 
 /** Starts an HTTP server. Fails with `in-use` if another program uses the port. */
 export async function serveHttp(options: ServeHttpOptions): Promise<HttpServer> {
@@ -105,9 +112,10 @@ export async function serveHttp(options: ServeHttpOptions): Promise<HttpServer> 
   try {
     listening = await listenOnLoopback(options.port, makeServer);
     const { port } = listening;
-    const { log, wording } = options;
+    const { log, wording, linkCommand, browserStorage = NO_STORAGE } = options;
+    const browsers = new PairedDevices(browserStorage, () => systemClock.now());
     const url = `http://localhost:${port}`;
-    resolve(new LocalAccess({ port, secrets, wording }));
+    resolve(new LocalAccess({ port, secrets, browsers, wording, linkCommand }));
     log?.("info", "serving HTTP", { url });
     remote = options.remote && (await RemoteListener.open({ ...options.remote, serverOptions, handle, log }));
     const link = (): string => `${url}/?token=${secrets.makeCode()}`;

@@ -14,6 +14,7 @@ const FIREFOX = {
 test.each([
   ["Firefox", VERSION, FIREFOX, 200],
   ["WebKit", VERSION, {}, 200],
+  ["WebKit with the key in hex", VERSION.replace("a.bin?", "?key=2e2e&"), {}, 200],
   ["WebKit with a part of the hash", VERSION.slice(0, -2), {}, 403],
   ["a page on another port", VERSION, { referer: "http://localhost:1/" }, 403],
   ["a link on another site", VERSION, { ...FIREFOX, "sec-fetch-site": "cross-site" }, 403],

@@ -36,6 +36,7 @@ test("the methods that would outlast an unpairing are closed", () => {
     "NewPhrase",
     "PairDevice",
     "RecoverAccount",
+    "RecoverStores",
     "RemoveDevice",
     "RenewAccount",
     "ReplacePhrase",

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { DEVICES_MAX } from "../src/limits.ts";
 import { NODE_STATUS, serve, TOKEN, type Served } from "./served.ts";
 
 const BEARER = { authorization: `Bearer ${TOKEN}` };
@@ -160,16 +161,28 @@ describe("the cookie", () => {
     }
   });
 
-  test("is missing after an invalid link, and a browser shows the reason in one line", async () => {
+  test("is missing after an invalid link, and a browser gets the form to sign in", async () => {
     const served = await serve(node);
     const headers = { accept: "text/html,application/xhtml+xml,*/*;q=0.8" };
-    const { status, text, headers: told } = await served.ask("/?token=used", { headers });
-    expect({ status, type: told["content-type"] }).toEqual({
-      status: 401,
-      type: "text/plain; charset=utf-8",
-    });
-    expect(text).toBe("this link was already used or has expired: get a new one from the node\n");
+    const { status, headers: told } = await served.ask("/?token=used", { headers });
+    expect([status, told.location, told["set-cookie"]]).toEqual([303, "/#used-link", undefined]);
     expect((await served.ask(NODE_STATUS, { headers })).json).toMatchObject({ status: 401 });
+  });
+
+  test("stays the same if its browser opens a new link, so that signing out ends it", async () => {
+    const served = await serve(node);
+    const cookie = await served.cookie();
+    const { headers } = await served.ask(`/?token=${TOKEN}`, { headers: { cookie } });
+    expect(headers["set-cookie"]![0]).toContain(`${cookie};`);
+  });
+
+  test("is given to any number of browsers, in place of the oldest", async () => {
+    const served = await serve(node);
+    const cookies: string[] = [];
+    while (cookies.length <= DEVICES_MAX) cookies.push(await served.cookie());
+    const statusWith = (at: number) =>
+      statusOf(served, NODE_STATUS, { cookie: cookies.at(at)!, origin: served.origin });
+    expect([await statusWith(0), await statusWith(1), await statusWith(-1)]).toEqual([401, 200, 200]);
   });
 
   test("is enough for another visit of the same link", async () => {
@@ -225,10 +238,19 @@ describe("the cookie", () => {
     expect((await served.ask("/api/session", { headers })).json).toEqual({});
     const left = await served.ask("/api/session", { method: "DELETE", headers });
     expect(left.headers["set-cookie"]).toEqual([expect.stringContaining("=; Path=/; Max-Age=0")]);
-    expect((await served.ask("/api/session", { method: "PUT", headers })).headers.allow).toBe(
+    expect((await served.ask("/api/session", { method: "PUT", headers: BEARER })).headers.allow).toBe(
       "GET, POST, DELETE",
     );
   });
+});
+
+test("the form to sign in learns the command for a link, except through a proxy", async () => {
+  const linkCommand = "lattice node link --data '/srv/Zoë’s data'";
+  const served = await serve(node, { linkCommand });
+  const commandFor = async (headers: Record<string, string>) =>
+    (await served.ask("/api/session", { headers })).headers["lattice-link-command"];
+  expect(await commandFor({})).toBe(encodeURIComponent(linkCommand));
+  expect(await commandFor({ "x-forwarded-for": "192.0.2.1" })).toBeUndefined();
 });
 
 test("every answer has headers that restrict the browser", async () => {

@@ -5,7 +5,8 @@ import type { LatticeClient } from "@lattice/rpc";
 import { httpClient, type HttpClientOptions } from "@lattice/http-client";
 import { onTestFinished } from "vitest";
 import { fakeHandlers, type FakeMethods } from "../../../../test/harness/nodes/fake-handlers.ts";
-import { serveHttp, type HttpServer, type ServeHttpOptions } from "../src/index.ts";
+import { serveHttp, type HttpServer } from "../src/index.ts";
+import { type ServeHttpOptions } from "../src/serve-http.ts";
 
 export const TOKEN = "x".repeat(43);
 export const NODE_STATUS = "/api/lattice.daemon.v1.NodeService/GetStatus";

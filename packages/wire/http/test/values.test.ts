@@ -134,6 +134,8 @@ describe("an invalid request", () => {
     ["/stores/notes/keys/%zz", { method: "PUT" }, 400],
     ["/stores/notes/keys/what?", { method: "PUT" }, 400],
     ["/stores/notes/keys/k?x=1", {}, 400],
+    ["/stores/notes/keys/k?key=2e", { method: "PUT" }, 400],
+    ["/stores/notes/keys/?key=2", { method: "PUT" }, 400],
     ["/stores/notes/keys/k?version=", {}, 400],
     ["/stores/notes/keys/k?version=ab", { method: "DELETE" }, 400],
     ["/stores/%ff/keys/k", {}, 400],

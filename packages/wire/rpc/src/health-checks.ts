@@ -1,6 +1,5 @@
 /**
  * The cheap checks of a node and its stores, as functions of plain facts. A node runs them for `NodeService.Attention`.
- * A client runs them itself if the node is too old for that call.
  */
 import { advice, counted, durationText, reason, say, toHex, type Reason } from "@lattice/model";
 import type { Finding } from "@lattice/model/internal/finding";

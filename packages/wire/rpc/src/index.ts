@@ -13,7 +13,6 @@ export { inProcessClient, type LatticeHandlers } from "./client/in-process-clien
 export { downloadFile, uploadFile, type DownloadOptions, type UploadOptions } from "./client/files.ts";
 export { methodsOfStore, type StoreOfType } from "./client/methods-of-store.ts";
 export { connect } from "./client/remote-client.ts";
-export { checkedSocketPath } from "@lattice/system";
 export { serveGrpc, type GrpcServer, type ServeGrpcOptions } from "./server/grpc-server.ts";
 export { Health, healthHandlers } from "./server/health.ts";
 export { describeService } from "./descriptors/describe-service.ts";

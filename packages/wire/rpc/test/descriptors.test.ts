@@ -129,7 +129,7 @@ describe("a descriptor set", () => {
     expect(() => describeService(service)).toThrow("depend on each other");
   });
 
-  test("matches the compiler's own, except for options.proto and comments", async () => {
+  test("matches the compiler's own, except for options.proto, comments and reserved fields", async () => {
     const file = join(await scratchDirectory(), "image.json");
     const built = spawnSync(
       process.execPath,
@@ -152,6 +152,9 @@ describe("a descriptor set", () => {
       [[health.Health], "grpc/health/v1/health.proto"],
     ] as const) {
       const wanted = image.file.find((each) => each.name === name)!;
+      // Reserved numbers and names concern only the compiler, and the generated code does not have them.
+      for (const message of wanted.messageType)
+        Object.assign(message, { reservedName: [], reservedRange: [] });
       const [own] = descriptor.FileDescriptorSet.fromBinary(describeService(...services)).file;
       const byName = (some: { name?: string }[]): void =>
         void some.sort((x, y) => (x.name! < y.name! ? -1 : 1));

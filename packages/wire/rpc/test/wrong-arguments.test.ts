@@ -8,7 +8,7 @@ describe.each(WAYS)("a client $way", ({ clientOf }) => {
   test.each([
     [
       5,
-      "create: the request must be an object such as { name, type, parent, windowMs, encrypt }, not a number",
+      "create: the request must be an object such as { name, type, parent, windowMs, encrypt, inAccount }, not a number",
     ],
     [{ name: 5 }, "create: name must be a string, not a number"],
     [{ name: ["a"] }, "create: name must be a string, not an Array"],
@@ -56,7 +56,7 @@ describe.each(WAYS)("a client $way", ({ clientOf }) => {
 });
 
 test.each([
-  [undefined, undefined, "the client of methodsOfStore needs an object with options such as { dynamic }"],
+  [undefined, undefined, "the client of methodsOfStore: dynamic must be an object"],
   [{}, {}, "the client of methodsOfStore: dynamic must be an object, not undefined"],
   [
     { dynamic: {} },

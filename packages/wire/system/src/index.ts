@@ -1,3 +1,4 @@
 export { system } from "./current-system.ts";
+export { DirectoryWatch } from "./directory-watch.ts";
 export { checkedSocketPath, claimSocket, isListening, type SocketClaim } from "./sockets.ts";
-export type { Exposure, SignalName, System } from "./system.ts";
+export type { ShortPath, SignalName, System } from "./system.ts";

@@ -12,32 +12,35 @@
  */
 import { link, lstat, mkdtemp, rename, rm, unlink } from "node:fs/promises";
 import { connect, type Socket } from "node:net";
-import { dirname, join, resolve, sep } from "node:path";
-import { kindOf } from "@lattice/model/check-options";
+import { basename, dirname, join, resolve, sep } from "node:path";
+import { kindOf } from "@lattice/model/check-arguments";
 import { LatticeError } from "@lattice/model/errors";
 import { system } from "./current-system.ts";
 
 const ATTEMPT_COUNT_MAX = 8;
+/** The room that `shortPath` needs for the alias of a directory. */
+const ALIAS_BYTES_MAX = 22;
 
 export interface SocketClaim {
   /** Removes the socket, unless another process has replaced it. */
   release(): Promise<void>;
 }
 
-/** Returns the absolute path. Throws `invalid-argument` if it is too long for a socket. */
+/** Returns the absolute path. Throws `invalid-argument` if the name is too long for a socket; its directory never is. */
 export function checkedSocketPath(path: string): string {
   if (typeof path !== "string")
     throw new LatticeError(
       "invalid-argument",
       `the path of the socket must be a string, not ${kindOf(path)}`,
     );
+  const name = basename(path);
+  const bytes = Buffer.byteLength(name);
+  const bytesMax = system.socketPathBytesMax - ALIAS_BYTES_MAX;
   const full = resolve(path);
-  const bytes = Buffer.byteLength(full);
-  if (bytes > system.socketPathBytesMax) {
+  if (bytes > bytesMax && Buffer.byteLength(full) > system.socketPathBytesMax) {
     throw new LatticeError(
       "invalid-argument",
-      `the socket path ${full} has ${bytes} bytes, and the maximum is ${system.socketPathBytesMax}: ` +
-        "choose a directory with a shorter path",
+      `the socket's name ${name} has ${bytes} bytes, and the maximum is ${bytesMax}: choose a shorter one`,
     );
   }
   return full;
@@ -53,8 +56,10 @@ export async function claimSocket(
 ): Promise<SocketClaim> {
   const directory = await privateDirectory(dirname(path));
   try {
-    const bound = checkedSocketPath(join(directory, "s"));
-    await system.createSocket(bound, bind);
+    // Node deletes this name when the server closes, and the alias may lead elsewhere by then. So the name is random.
+    const bound = join(directory, basename(directory));
+    using short = system.shortPath(bound);
+    await system.createSocket(short.path, bind);
     await publish(bound, path, directory);
     const ino = (await inodeOf(bound))!;
     let released: Promise<void> | undefined;
@@ -67,9 +72,10 @@ export async function claimSocket(
 /** Whether a process listens on the path. Fails with `permission-denied` if this user must not connect. */
 export async function isListening(path: string): Promise<boolean> {
   const { promise, resolve: settle, reject } = Promise.withResolvers<boolean>();
+  using short = system.shortPath(path);
   let socket: Socket;
   try {
-    socket = connect(system.socketAddress(path));
+    socket = connect(system.socketAddress(short.path));
   } catch (error) {
     if (LatticeError.from(error).code === "unavailable") return true;
     throw error;

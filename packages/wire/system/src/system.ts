@@ -68,6 +68,8 @@ interface Locks {
 /** A socket has a path in a directory. sockets.ts builds on these. */
 interface Sockets {
   readonly socketPathBytesMax: number;
+  /** Returns a path to the same place that is short enough for a socket's address. One that fits stays as it is. */
+  readonly shortPath: (path: string) => ShortPath;
   /** Creates a socket at a free path. `listen` gets the address for Node. Afterwards, only this user can connect. */
   readonly createSocket: (path: string, listen: (address: string) => Promise<void>) => Promise<void>;
   readonly isSocket: (path: string) => boolean;
@@ -75,6 +77,11 @@ interface Sockets {
   readonly socketAddress: (path: string) => string;
   /** Whether the user must let each program reach the local network. Without that, its connections find no route. */
   readonly guardsLocalNetwork: boolean;
+}
+
+/** It is valid only in this process, until it is disposed of. `path` changes if its directory is replaced. */
+export interface ShortPath extends Disposable {
+  readonly path: string;
 }
 
 export type SignalName = "SIGINT" | "SIGTERM" | "SIGHUP";
@@ -100,4 +107,7 @@ interface Memory {
 }
 
 /** What a command needs to find a running node, and to end. */
-export type Basics = Pick<System, "dataHome" | "socketAddress" | "onSignal" | "interrupt" | "endBySignal">;
+export type Basics = Pick<
+  System,
+  "dataHome" | "shortPath" | "socketAddress" | "onSignal" | "interrupt" | "endBySignal"
+>;

@@ -1,10 +1,12 @@
-import { link, readdir, readFile, writeFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { link, mkdir, readdir, readFile, rename, writeFile } from "node:fs/promises";
 import { createServer, type Server } from "node:net";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { failureOf } from "../../../../test/harness/failure-of.ts";
 import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
 import { checkedSocketPath, claimSocket, isListening, system } from "../src/index.ts";
+import { throughDescriptor, throughLink } from "../src/posix/short-path.ts";
 
 async function listen(path: string): Promise<Server> {
   const server = createServer((socket) => socket.destroy());
@@ -99,7 +101,39 @@ test("an error says what is wrong with a path", async () => {
   expect(checkedSocketPath("a/../s.sock")).toBe(join(process.cwd(), "s.sock"));
 });
 
+test("a socket works in a directory with a long path, and is private there", async () => {
+  const directory = join(temporaryDirectory(), "Mes données ".repeat(12).trim());
+  await mkdir(directory);
+  const path = join(directory, "s.sock");
+  await leaveStale(path);
+  const own = await claim(path);
+  expect([await isListening(path), system.exposureOf(path).isPrivate]).toEqual([true, true]);
+  expect((await failureOf(claim(path))).code).toBe("in-use");
+  await own.release();
+  expect(await readdir(directory)).toEqual([]);
+  expect(await isListening(join(directory, "missing", "s.sock"))).toBe(false);
+});
+
+if (process.platform === "linux")
+  test.each([throughDescriptor, throughLink])(
+    "an alias follows a replaced directory (%#)",
+    async (aliasOf) => {
+      const directory = join(temporaryDirectory(), "d".repeat(120));
+      await mkdir(directory);
+      const short = aliasOf(join(directory, "s.sock"));
+      expect(await isListening(short.path)).toBe(false);
+      await rename(directory, `${directory}.old`);
+      await mkdir(directory);
+      await claim(join(directory, "s.sock"));
+      const { path } = short;
+      expect(await isListening(path)).toBe(true);
+      short[Symbol.dispose]();
+      expect(existsSync(dirname(path))).toBe(false);
+      expect(await readdir(directory)).toEqual(["s.sock"]);
+    },
+  );
+
 if (system.socketPathBytesMax < Infinity)
-  test("a path that the system would cut is refused", () => {
+  test("a name that the system would cut is refused", () => {
     expect(() => checkedSocketPath(`/${"x".repeat(system.socketPathBytesMax)}`)).toThrow("the maximum is");
   });

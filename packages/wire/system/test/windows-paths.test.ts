@@ -15,3 +15,7 @@ it("a path beyond ASCII is refused only with the versions of Node that cannot de
 it("a backslash at the end of a path does not escape its quote", () => {
   expect(quote("C:\\my files\\")).toBe('"C:\\my files\\\\"');
 });
+
+it("PowerShell expands nothing in a quoted word", () => {
+  expect(quote("a $(b) `c ”; d")).toBe('"a `$(b) ``c `”; d"');
+});

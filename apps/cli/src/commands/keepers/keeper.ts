@@ -1,7 +1,8 @@
 /** The commands with which admins choose the keepers of an encrypted store. */
-import type { daemon } from "@lattice/proto";
-import { explainOldNode } from "../../compat/old-node.ts";
 import { UsageError } from "../../errors.ts";
+import { emptyInput } from "../../fields/bytes.ts";
+import { SECRET_BYTES_MAX } from "../../files/read-bounded.ts";
+import { readInput } from "../../files/read-input.ts";
 import type { Context } from "../../line/context.ts";
 import { storeKey } from "../../session/store-key.ts";
 import type { Command, CommandArguments } from "../command.ts";
@@ -26,7 +27,7 @@ export const keeperCommands: readonly Command[] = [
       const { output, signal } = context;
       const request = { store: storeKey(await context.store()) };
       const client = await context.client();
-      const reply = await client.store.listKeepers(request, { signal }).catch(explainOldNode);
+      const reply = await client.store.listKeepers(request, { signal });
       const { keeperLines } = await import("../../keepers/keeper-lines.ts");
       output.show("ListKeepersReply", reply, () => keeperLines(reply.keepers, output));
       if (reply.keepers.length === 0) output.note("the store has no keepers");
@@ -49,9 +50,9 @@ export const keeperCommands: readonly Command[] = [
         force: args.has("force"),
       };
       const client = await context.client();
-      const reply = await client.store.removeKeeper(request, { signal }).catch(explainOldNode);
+      const reply = await client.store.removeKeeper(request, { signal });
       output.show("RemoveKeeperReply", reply, () => [`removed ${reply.name}`]);
-      warnOf(context, reply);
+      for (const line of reply.warnings) output.warn(line);
       if (reply.told) output.note("it deletes its copy in 30 days");
       else if (reply.warnings.length === 0)
         output.warn("the keeper was not told: ask its operator to delete its copy");
@@ -70,18 +71,15 @@ async function addKeeper(context: Context, args: CommandArguments): Promise<void
   const [address = "", token = ""] = given.map((word) => (word === "-" ? input : word));
   const request = { store: storeKey(await context.store()), address, token };
   context.progress("asking the keeper");
-  const reply = await (await context.client()).store.addKeeper(request, { signal }).catch(explainOldNode);
+  const reply = await (await context.client()).store.addKeeper(request, { signal });
   output.show("AddKeeperReply", reply, () => [`added ${reply.name}`]);
-  warnOf(context, reply);
-}
-
-/** An older node sends only the reminder. */
-function warnOf({ output }: Context, { warnings, reminder }: daemon.AddKeeperReply): void {
-  for (const line of new Set([...warnings, reminder ?? []].flat())) output.warn(line);
+  for (const line of reply.warnings) output.warn(line);
 }
 
 export async function readToken(context: Context): Promise<string> {
-  const input = await context.input(["-"]);
+  const input = await readInput(context, SECRET_BYTES_MAX);
   if (input === undefined) throw new UsageError('"-" works only for a single command: give the token itself');
-  return new TextDecoder().decode(input).trim();
+  const token = new TextDecoder().decode(input).trim();
+  if (token === "") throw emptyInput("standard input", "token");
+  return token;
 }

@@ -40,9 +40,10 @@ export const accountCommands: readonly Command[] = [
     path: ["account", "new-phrase"],
     json: "Account",
     group: "account",
-    summary: "Get a new recovery phrase for all your teams, if the old one is lost",
+    summary: "Get a new recovery phrase for all your teams; give the old one to end it",
     flags: [
       SAVE_PHRASE_FLAG,
+      ...phraseFlags("end the old phrase, which takes its words"),
       { name: "force", help: "go on even if the old account cannot be synced first" },
     ],
     run: async (context, args) => (await load()).newPhrase(context, args),
@@ -54,6 +55,7 @@ export const accountCommands: readonly Command[] = [
     summary: "Print a link that adds another device of yours to all teams, and wait for it",
     flags: [
       SAVE_PHRASE_FLAG,
+      PHRASE_FILE_FLAG,
       { name: "qr", help: "show the QR code even without a terminal, on stderr" },
       PAGE_FLAG,
       { name: "no-wait", help: "end at once; the node must go on running" },
@@ -121,6 +123,7 @@ export const accountCommands: readonly Command[] = [
     group: "account",
     summary: "Add the stores of this node to your account, so that a recovery needs no links",
     flags: [
+      { name: "name", value: "NAME", help: "your name, as the members of your teams see it" },
       SAVE_PHRASE_FLAG,
       ...phraseFlags("use the phrase that you already have"),
       { name: "force", help: "add a new phrase to stores that have another" },
@@ -128,6 +131,17 @@ export const accountCommands: readonly Command[] = [
     ],
     secret: true,
     run: async (context, args) => (await load()).save(context, args),
+  },
+  {
+    path: ["account", "rename"],
+    json: "Person",
+    group: "account",
+    summary: "Set your name in all your teams",
+    positionals: [{ name: "name" }],
+    async run({ client, output, signal }, args) {
+      const person = await (await client()).node.renamePerson({ name: args.text("name") }, { signal });
+      output.show("Person", person, () => []);
+    },
   },
   {
     path: ["account", "delete"],

@@ -1,5 +1,5 @@
 /** The commands for teams. Each acts for all devices of this node's account. */
-import { PHRASE_FILE_FLAG, WITHOUT_PHRASE_FLAG } from "../../people/phrase-flags.ts";
+import { phraseFlags, WITHOUT_PHRASE_FLAG } from "../../people/phrase-flags.ts";
 import type { Command, Positional } from "../command.ts";
 import { WINDOW_FLAG } from "../pruning.ts";
 
@@ -33,9 +33,15 @@ export const teamCommands: readonly Command[] = [
     path: ["team", "join"],
     json: "Store",
     group: "team",
-    summary: 'Join a team with an invite from "peer invite", for all your devices',
+    summary: 'Join a team with an invite from "peer invite", or return to it with a link from "peer link"',
     positionals: [{ name: "invite" }],
-    flags: [PHRASE_FILE_FLAG],
+    flags: [
+      ...phraseFlags("with a link: make this a device of the member with this recovery phrase"),
+      {
+        name: "force",
+        help: "with a link and a phrase: accept a member or keeper that lacks writes which the link knows",
+      },
+    ],
     secret: true,
     run: async (context, args) => (await load()).joinTeam(context, args),
   },
@@ -60,15 +66,19 @@ export const teamCommands: readonly Command[] = [
     path: ["team", "leave"],
     json: "PartingReply",
     group: "team",
-    summary: "Leave a team with all your devices",
-    positionals: TEAM,
+    summary: "Leave a team with all your devices, or only with this one; copies stay for 30 days",
+    positionals: [{ name: "team", optional: true, completes: "store" }],
     flags: [
       YES,
-      PHRASE_FILE_FLAG,
+      {
+        name: "this-device",
+        help: "take only this device out; you stay in with your others and your phrase",
+      },
+      ...phraseFlags("act with your recovery phrase, which outranks your devices"),
       WITHOUT_PHRASE_FLAG,
       { name: "force", help: "do not fetch what only your other devices hold" },
     ],
-    run: async (context, args) => (await load()).leaveTeam(context, args),
+    run: async (context, args) => (await import("../../teams/leave-team.ts")).leaveTeam(context, args),
   },
   {
     path: ["team", "destroy"],

@@ -5,7 +5,7 @@ import { isField, type StoredRow } from "../tables/row-lines.ts";
 import type { Change, ImportChanges } from "./import-changes.ts";
 import { Revivals, type RevivedRows } from "./revivals.ts";
 
-/** As in rows.proto. An old node, or a store type of your own, may give only the counts. */
+/** As in rows.proto. A store type of your own may give only the counts. */
 export interface LoadReply {
   readonly inserted: number;
   readonly updated: number;

@@ -70,8 +70,8 @@ async function enterRoots(
 ): Promise<ImportedRoots & { refused: string[] }> {
   const newRoots = await NewRoots.of(context, all);
   const imported = await newRoots.undoIfFails(importRoots(context, all));
-  const refused = await newRoots.undoIfFails(recoverRoots(context, imported.roots, phrase));
-  await newRoots.removeUnentered((root) => refused.includes(storeKey(root)));
+  const stores = [...imported.roots.keys()];
+  const refused = await recoverRoots(context, { stores, phrase, added: [...newRoots.ids] });
   return { ...imported, refused };
 }
 

@@ -10,11 +10,11 @@ import { idOf, type Verified } from "./verified-files.ts";
 
 export class NewRoots {
   readonly #context: Context;
-  readonly #ids: ReadonlySet<string>;
+  readonly ids: ReadonlySet<string>;
 
   private constructor(context: Context, ids: ReadonlySet<string>) {
     this.#context = context;
-    this.#ids = ids;
+    this.ids = ids;
   }
 
   /** Must be called before the import, because a store that the node has already is never removed. */
@@ -31,13 +31,13 @@ export class NewRoots {
     const removed: string[] = [];
     for (const root of await listRoots(context)) {
       const store = storeKey(root);
-      if (!this.#ids.has(store) || !isChosen(root) || !(await isStrangerTo(context, root))) continue;
+      if (!this.ids.has(store) || !isChosen(root) || !(await isStrangerTo(context, root))) continue;
       try {
         // The file still has all that the copy has, so no member needs to confirm that.
         await stores.delete({ store, force: true }, { signal: context.signal });
         removed.push(store);
       } catch {
-        // A node before 0.6 refuses this. Its error must not hide why the import has failed.
+        // This error must not hide why the import has failed.
         context.output.note(`the root store ${store} stays on this node; you can repeat the command`);
       }
     }
@@ -56,7 +56,6 @@ export class NewRoots {
 }
 
 export async function listRoots({ client, signal }: Context): Promise<daemon.Store[]> {
-  const { stores } = await (await client()).store.list({ rootsOnly: true }, { signal });
-  // An older node lists the children too.
-  return stores.filter(({ parentId }) => parentId.length === 0);
+  const { stores } = await (await client()).store.list({ rootsOnly: true, inner: true }, { signal });
+  return stores;
 }

@@ -6,7 +6,6 @@
 import { formatStoreId, LatticeError, sha256, storeIdOf } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import type { Context } from "../../line/context.ts";
-import { explainOldNode } from "../../compat/old-node.ts";
 import { storeKey } from "../../session/store-key.ts";
 import type { InputFile } from "../input-file.ts";
 
@@ -82,8 +81,7 @@ export async function takeImportable(
       firstError ??= error;
     }
   }
-  // This always throws. If the node lacks the method, the error says that it is too old.
-  return explainOldNode(firstError, "signed exports");
+  throw firstError;
 }
 
 /** A store is identified by the hash of its genesis, which is its first write. */

@@ -97,7 +97,6 @@ export function rowOfCells(line: CsvLine, plan: Plan): RowLine | Problem {
       $created: stored === undefined ? createdOf(cells["$created"]) : undefined,
       // A cell that is not a JSON object goes to the store as it is, and the store judges it.
       $kinds: hints === undefined ? cells["$kinds"] || undefined : withoutHints(hints),
-      // `$unset` is sent only if it is needed, because nodes of releases 0.3 and 0.4 refuse it.
       ...(isExport && emptied.length > 0 && { $unset: emptied }),
     },
     written: Object.fromEntries(dataColumns.map((name) => [nameOfCell(name), written[name] || undefined])),

@@ -5,8 +5,8 @@
  * one command that loads rows and can do a dry run. The functions at the end recognize these methods, and optional ones
  * for listing fields, counting rows and deleting a row, by the fields of their messages. Rows travel as JSON texts.
  *
- * If the dump also takes `ids` and `like`, an import reads only the rows that its file may refer to. Otherwise, as on a
- * node before release 0.6, it reads the whole table once, and holds it in memory.
+ * If the dump also takes `ids` and `like`, an import reads only the rows that its file may refer to. Otherwise
+ * it reads the whole table once, and holds it in memory.
  *
  * If the dump gives `versions`, each write names the version of the row that the import has read. The store then leaves
  * a row that somebody has changed since.
@@ -16,7 +16,6 @@ import { LISTED_COUNT_MAX } from "@lattice/rpc/internal/importing";
 import { isRepeated, jsonFormOf } from "@lattice/rpc/reflecting";
 import { LatticeError, toHex } from "@lattice/model";
 import type { CommandArguments } from "../../commands/command.ts";
-import { explainOldLoad } from "../../compat/old-load.ts";
 import { UsageError } from "../../errors.ts";
 import type { MessageType } from "../../fields/message.ts";
 import type { StoreMethod } from "../../session/store-methods.ts";
@@ -356,8 +355,7 @@ export class Table {
 
   async #load(rows: readonly string[], options: { new: boolean; dryRun: boolean }): Promise<LoadReply> {
     const request = { table: this.name, rows, show: LISTED_COUNT_MAX, ...options };
-    // An old node refuses `$unset` as the name of a field, and `explainOldLoad` turns that into advice.
-    return (await this.#calls.call(this.#methods.load, request).catch(explainOldLoad)) as LoadReply;
+    return (await this.#calls.call(this.#methods.load, request)) as LoadReply;
   }
 }
 

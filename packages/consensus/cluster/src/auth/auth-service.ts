@@ -150,7 +150,7 @@ class AuthService {
     call: CallContext,
   ): Promise<etcdserverpb.AuthRoleGrantPermissionResponse> {
     this.#member.admit(call);
-    // Release 0.1 applies any range, so this check must come before the proposal.
+    // Old logs have such ranges, which members must still apply. So this check comes before the proposal.
     if (request.perm !== undefined && !isGrantable(request.perm)) {
       await this.#gate.admitAdministrator(call);
       throw EtcdError.of("invalidAuthMgmt");

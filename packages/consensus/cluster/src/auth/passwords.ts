@@ -2,8 +2,8 @@
  * Hashes and checks passwords. Hashes have the PHC form "$scrypt$ln=15,r=8,p=1$salt$hash". Users from etcd
  * have bcrypt hashes.
  *
- * etcd can check only bcrypt, and release 0.1 only scrypt. So the salt of a new hash is a bcrypt hash of
- * the same password: release 0.1 accepts any salt, and snapshots for etcd take the salt as the hash.
+ * etcd can check only bcrypt, which ignores all after 72 bytes. So the salt of a new hash is a bcrypt hash of
+ * the same password, and snapshots for etcd take the salt as the hash.
  *
  * This runs outside the event loop, before anything is proposed. Only a few run at a time, because they share
  * threads with disk access. An unknown user takes as long to check as a known one.

@@ -7,9 +7,11 @@
  */
 import { EtcdError, GrpcCode, isEtcdError } from "@lattice/etcd-proto";
 import { isErrorCode, LatticeError } from "@lattice/model";
-import { isSessionForgotten } from "../compat/forgotten-session.ts";
 
 export type FailureKind = "not-done" | "unknown" | "answered";
+
+/** Like etcd's errors, this one has only its text to be recognized by. */
+const NO_SUCH_SESSION = "lattice: there is no such session";
 
 export class CallFailure extends Error {
   override readonly name = "CallFailure";
@@ -23,7 +25,7 @@ export class CallFailure extends Error {
     super(error.message, { cause: error });
     this.kind = kind;
     this.error = error;
-    this.isSessionForgotten = isSessionForgotten(error.message);
+    this.isSessionForgotten = error.message.startsWith(NO_SUCH_SESSION);
   }
 }
 

@@ -51,7 +51,7 @@ export interface ClusterCallOptions {
   readonly signal?: AbortSignal;
   /** Use `Infinity` for calls that wait by design, for example for a lock. */
   readonly timeoutMs?: number;
-  /** For `maintenance.snapshot`. Default: `lattice`. etcd and release 0.1 send only their own format. */
+  /** For `maintenance.snapshot`. Default: `lattice`. etcd sends only its own format. */
   readonly snapshotFormat?: SnapshotFormat;
   /** For streams: fail at a member without a leader. Default: true, except for `maintenance.snapshot`. */
   readonly needsLeader?: boolean;

@@ -18,9 +18,6 @@ export const ROUND_MS = 1_000;
 export const CAUGHT_UP_MS = 1_000;
 /** If a watch that is behind is silent for this long, the importer opens another. */
 export const SILENCE_MS_MAX = MINUTE_MS;
-/** A new cluster needs a moment until its version is in force. */
-export const VERSION_WAIT_MS = 10_000;
-export const VERSION_POLL_MS = 100;
 /** The timeout of `HashKV`, which reads all data. */
 export const HASH_TIMEOUT_MS = 10 * MINUTE_MS;
 /** etcd can return a wrong hash while it compacts. */

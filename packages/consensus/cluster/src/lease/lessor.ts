@@ -31,8 +31,6 @@ export interface LessorPorts {
   readonly leases: () => Iterable<LeaseRow>;
   /** See `Countdowns.leftMs`. */
   readonly leftMs: (id: bigint) => number | undefined;
-  /** Whether all members count down. Otherwise only long leases get checkpoints, as in release 0.1. */
-  readonly hasCountdowns: () => boolean;
   /**
    * Proposes to revoke a lease. `revoked` is called when that was applied; if this rejects, the lessor tries
    * again.
@@ -164,7 +162,7 @@ export class Lessor {
     const expiresAtMs = fromMs + lease.ttlMs;
     // The queue still has the old time. `#expire` corrects that.
     if (expiresAtMs > lease.expiresAtMs) lease.expiresAtMs = expiresAtMs;
-    this.#planCheckpoint(id, lease, lease.ttlMs / 2);
+    this.#planCheckpoint(id, lease.ttlMs / 2);
   }
 
   /** Resolves with the seconds that every later leader grants: the TTL, or only the grace if the log is too slow. */
@@ -203,12 +201,11 @@ export class Lessor {
     this.#leases.set(id, lease);
     this.#queue.add(id, lease.expiresAtMs);
     this.#checkpointer!.add(id, { isSaved: remainingSeconds > 0 });
-    this.#planCheckpoint(id, lease, 0);
+    this.#planCheckpoint(id, 0);
   }
 
-  #planCheckpoint(id: bigint, { ttlMs }: LiveLease, inMs: number): void {
-    if (this.#ports.hasCountdowns()) this.#checkpointer!.saveIn(id, Math.min(inMs, LEASE_CHECKPOINT_MS));
-    else if (ttlMs > LEASE_CHECKPOINT_MS) this.#checkpointer!.saveIn(id, LEASE_CHECKPOINT_MS);
+  #planCheckpoint(id: bigint, inMs: number): void {
+    this.#checkpointer!.saveIn(id, Math.min(inMs, LEASE_CHECKPOINT_MS));
   }
 
   #savableMs(id: bigint): number | undefined {

@@ -45,11 +45,12 @@ import { requireKnown } from "./require-known.ts";
 import { StateDirectory } from "./state-directory.ts";
 import { encodeState } from "./state-stream.ts";
 import {
+  BASE_VERSION,
   FIRST_VERSION,
   LATEST_VERSION,
   readVersion,
   versionRaisedBy,
-  versionRequests,
+  versionRequest,
 } from "./version-row.ts";
 
 /** The tables that the storage needs. */
@@ -370,11 +371,12 @@ export class EtcdMachine implements StateMachine<Outcome> {
     const hasAlarm = () => this.#alarms.length > 0;
     return {
       supported,
+      base: BASE_VERSION,
       get inForce() {
         return inForce();
       },
       // While an alarm is active, store requests are refused, and a new version is one of them.
-      raise: (version) => (hasAlarm() ? [] : versionRequests(version)),
+      raise: (version) => (hasAlarm() ? [] : [versionRequest(version)]),
       raisedBy: versionRaisedBy,
     };
   }

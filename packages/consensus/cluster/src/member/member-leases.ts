@@ -15,11 +15,8 @@ import { ignoreDamage } from "../repair/damages.ts";
 import type { LeaderCalls } from "./leader-calls.ts";
 import type { Leadership } from "./leadership.ts";
 
-/** The first cluster version in which all members count leases down. */
-const COUNTDOWN_VERSION = 2;
-
 export interface MemberLeasesOptions {
-  readonly machine: Pick<EtcdMachine, "keys" | "versions">;
+  readonly machine: Pick<EtcdMachine, "keys">;
   readonly port: { proposeOwn(kind: RequestKind, body: Uint8Array): Promise<unknown> };
   /** The leases that a committed request is about to revoke. Default: none. */
   readonly revokes?: { has(id: bigint): boolean };
@@ -47,7 +44,6 @@ export class MemberLeases {
     this.#countdowns = new Countdowns(() => clock.nowMs());
     this.#lessor = new Lessor({
       leftMs: (id) => this.#countdowns.leftMs(id),
-      hasCountdowns: () => this.#hasCountdowns,
       nowMs: () => clock.nowMs(),
       after: (ms, callback) => clock.after(ms, callback),
       leases: () => machine.keys.leases(),
@@ -78,7 +74,7 @@ export class MemberLeases {
         this.#countdowns.forget(change.id);
       } else {
         this.#lessor.checkpointed(change);
-        if (this.#hasCountdowns) this.#countdowns.checkpointed(change);
+        this.#countdowns.checkpointed(change);
       }
     }
   }
@@ -99,10 +95,6 @@ export class MemberLeases {
 
   close(): void {
     this.#demote();
-  }
-
-  get #hasCountdowns(): boolean {
-    return this.#options.machine.versions.inForce >= COUNTDOWN_VERSION;
   }
 
   /** Waits for the entries of earlier leaders, which may contain renewals. */

@@ -12,7 +12,6 @@ import { lockService } from "../lock-election/lock-service.ts";
 import { clusterService } from "../services/cluster-service.ts";
 import { healthService } from "../services/health-service.ts";
 import type { RequestSession } from "../machine/request.ts";
-import { FIRST_VERSION } from "../machine/version-row.ts";
 import { kvService } from "../services/kv-service.ts";
 import { leaseService } from "../services/lease-service.ts";
 import { maintenanceService } from "../services/maintenance-service.ts";
@@ -93,7 +92,6 @@ export function memberMethods(
       member,
       gate,
       status: () => statusOf(parts),
-      isStatusPublic: () => machine.versions.inForce === FIRST_VERSION,
       defragment: () => defragment(parts),
       hash: () => hashState(parts),
       hashKeys: (revision) => hashKeys(parts, revision),

@@ -57,7 +57,7 @@ export class AddressSearch {
     for (const answer of answers) members.learn(answer);
     const others = members.recorded.filter(({ id }) => id !== self);
     const [mayRedirect, found] = await Promise.all([
-      isMoving && this.hasLeftRecordedAddress(),
+      isMoving && this.#hasLeftRecordedAddress(),
       Promise.all(others.map((row) => this.#findElsewhere(row, answers))),
     ]);
     this.#elsewhere = found.filter((each) => each !== undefined);
@@ -68,7 +68,7 @@ export class AddressSearch {
   }
 
   /** The recorded address may lead to this process after all, or the original may be back. */
-  async hasLeftRecordedAddress(): Promise<boolean> {
+  async #hasLeftRecordedAddress(): Promise<boolean> {
     const { self, members, probe } = this.#options;
     return (await probe.find(self, members.urlsOf(self))) === undefined;
   }

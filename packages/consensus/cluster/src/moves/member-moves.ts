@@ -148,7 +148,7 @@ export class MemberMoves {
       return;
     }
     if (errors.some(isStillAnswering)) this.#stopIfCopy();
-    this.#obstacle = await this.#obstacleIn(errors, move);
+    this.#obstacle = obstacleIn(errors);
     if (this.#obstacle !== undefined) this.#say("warn", `its new address is not recorded: ${this.#obstacle}`);
   }
 
@@ -171,17 +171,6 @@ export class MemberMoves {
     return leadership.isOwn ? changer.inTurn(ask) : ask();
   }
 
-  /** Ignores errors that come from followers or elections, because the next round asks again. */
-  async #obstacleIn(errors: readonly LatticeError[], { to }: Move): Promise<string | undefined> {
-    const refusal = errors.find((error) => isStillAnswering(error) || error.code === "failed-precondition");
-    if (refusal !== undefined) return refusal.message;
-    if (!errors.some(({ code }) => code === "unimplemented")) return undefined;
-    // The command checks nothing, so it would also take the place of a member that still answers.
-    if (!(await this.#search.hasLeftRecordedAddress())) return undefined;
-    const command = `lattice cluster member update ${this.#options.startOptions.name} ${to[0]}`;
-    return `an older release cannot record a move, so if one leads, run "${command}"`;
-  }
-
   #elsewhereText({ id, from, to }: Redirect): string {
     const name = this.#options.members.recorded.find((row) => row.id === id)?.name || idText(id);
     return `member "${name}" answers at ${to} instead of ${from.join(", ")}`;
@@ -192,6 +181,11 @@ export class MemberMoves {
     this.#logged.add(text);
     this.#options.log(level, text);
   }
+}
+
+/** Ignores errors that come from followers or elections, because the next round asks again. */
+function obstacleIn(errors: readonly LatticeError[]): string | undefined {
+  return errors.find((error) => isStillAnswering(error) || error.code === "failed-precondition")?.message;
 }
 
 function moveText({ from, to }: Move): string {

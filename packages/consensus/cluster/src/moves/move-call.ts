@@ -28,7 +28,7 @@ export interface RecordMoveOptions {
   readonly probe: AddressProbe;
 }
 
-const MOVE = "cluster.move";
+export const MOVE = "cluster.move";
 
 /** Resolves when the cluster has recorded the URLs for the caller. */
 export async function askToMove(

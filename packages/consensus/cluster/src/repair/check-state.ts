@@ -41,7 +41,7 @@ async function compareAtStart(parts: MemberParts, tried: () => void): Promise<vo
       await parts.node.readBarrier();
       return await compare(parts);
     } catch {
-      // There is no leader yet, or it runs an older release, or a member was too slow.
+      // There is no leader yet, or a member was too slow.
     } finally {
       tried();
     }

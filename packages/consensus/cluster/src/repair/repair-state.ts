@@ -37,7 +37,6 @@ export async function repairState(raftLog: RaftStorage, run: RunMemberOptions): 
     log("info", `is repaired with the state of member ${idText(from)} at entry ${machine.applied.index}`);
   } catch (cause) {
     const { code, message } = LatticeError.from(cause);
-    if (code === "unimplemented") throw new LatticeError("corrupt", `${what}, and ${message}`, { cause });
     if (code !== "unavailable") throw cause;
     const advice = `${others.length > 0 ? "start a healthy member and then this one, or " : ""}use "lattice cluster snapshot restore" with a new directory`;
     throw new LatticeError("corrupt", `${what}, and no member could repair it (${message}): ${advice}`, {

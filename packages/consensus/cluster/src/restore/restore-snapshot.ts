@@ -12,7 +12,7 @@ import { LatticeError, u64be } from "@lattice/model";
 import { KeySpace } from "@lattice/mvcc";
 import { logIndex, NOBODY, term, type EntryId, type MemberId, type Membership } from "@lattice/raft";
 import { openRaftLog } from "@lattice/raft-log";
-import { LmdbLoader, makeDirectory, type Table, type TableReader } from "@lattice/storage";
+import { IGNORE_FILE, LmdbLoader, makeDirectory, type Table, type TableReader } from "@lattice/storage";
 import { QUOTA_BYTES_DEFAULT } from "../limits.ts";
 import { ALARMS_TABLE } from "../machine/alarm-rows.ts";
 import { STATE_TABLES } from "../machine/etcd-machine.ts";
@@ -119,7 +119,9 @@ function requireVersion(stores: TableReader): void {
 
 function requireEmpty(directory: string): void {
   const names = existsSync(directory) ? readdirSync(directory) : [];
-  if (names.some((name) => !isLockFile(name) && !isOfUnfinishedRestore(directory, name))) {
+  const isOwn = (name: string): boolean =>
+    name === IGNORE_FILE || isLockFile(name) || isOfUnfinishedRestore(directory, name);
+  if (!names.every(isOwn)) {
     throw new LatticeError(
       "failed-precondition",
       `${directory} is not empty: choose a new directory for the restored member`,

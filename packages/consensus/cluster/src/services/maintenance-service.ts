@@ -21,8 +21,6 @@ export interface MaintenanceServiceOptions {
   readonly member: MemberPort;
   readonly gate: AuthGate;
   readonly status: () => Omit<etcdserverpb.StatusResponse, "header">;
-  /** Members of release 0.1 show their status to everyone, and its web page relies on that. */
-  readonly isStatusPublic: () => boolean;
   readonly defragment: () => Promise<void>;
   /** A hash of the whole state. */
   readonly hash: () => Promise<number>;
@@ -51,7 +49,7 @@ export function* maintenanceService(options: MaintenanceServiceOptions): Service
   const pb = etcdserverpb;
   yield method("Status", pb.StatusRequest, pb.StatusResponse, async (_, call) => {
     member.admit(call, { isServedByLearner: true });
-    if (!options.isStatusPublic()) await gate.admitKnown(call);
+    await gate.admitKnown(call);
     return { ...options.status(), header: member.header() };
   });
   yield method("Alarm", pb.AlarmRequest, pb.AlarmResponse, async (request, call) => {

@@ -1,5 +1,5 @@
 /** Applies an op with its store type: all of its writes, or none, with the same result on every member. */
-import { compareBytes, LatticeError } from "@lattice/model";
+import { compareBytes, isStackOverflow, LatticeError } from "@lattice/model";
 import { Refusal, type StateTx, type StoreType } from "@lattice/store";
 import { readOp, type SequencedOp } from "./compose-op.ts";
 
@@ -27,8 +27,8 @@ export function applyOp({ type, op: sequenced, tx, takeBack }: ApplyOptions): re
     );
   } catch (error) {
     takeBack();
-    // The store is damaged, so the member must not continue.
-    if (isDamage(error)) throw error;
+    // Damage and a full stack hit only this member, so it must not continue.
+    if (isDamage(error) || isStackOverflow(error)) throw error;
     return [];
   }
 }

@@ -9,8 +9,7 @@
  * Rules
  *  1. An op is applied only after the very ops that its command saw. So everything that the command read still
  *     holds. The position (`StoreOp.seq`) proves this only if no op was pending, because another op can take the
- *     position of a pending one. So an op also names the pending op before it (`StoreOp.after`). Before
- *     `CHAINING_VERSION`, it is proposed only when that op is applied.
+ *     position of a pending one. So an op also names the pending op before it (`StoreOp.after`).
  *  2. A command may answer or fail only when all ops that it saw are applied. Without an op of its own, it also
  *     needs a later read barrier to pass with no other op in between.
  *  3. If one of its ops may have been applied, a command does not run again, and its error does not make a
@@ -33,7 +32,7 @@ import { sequenceOp, readOp, type SequencedOp } from "./compose-op.ts";
 import { PAYLOAD_BYTES_MAX, PENDING_OPS_MAX, RUNS_MAX } from "./limits.ts";
 import { NO_PRESENCE } from "./no-presence.ts";
 import { Overlay } from "./overlay.ts";
-import { CHAINING_VERSION, type StoreOp, type StoreOutcome } from "./store-request.ts";
+import type { StoreOp, StoreOutcome } from "./store-request.ts";
 import type { StoreState } from "./store-state.ts";
 
 export interface CommandRunnerOptions {
@@ -42,8 +41,6 @@ export interface CommandRunnerOptions {
   readonly author: PubKey;
   readonly clock: HybridClock;
   readonly caches: Caches;
-  /** The cluster version in force. */
-  readonly clusterVersion: () => number;
   /** Resolves when this member has applied the op. Rejects if the outcome is unknown. */
   readonly propose: (op: StoreOp) => Promise<StoreOutcome>;
   readonly readBarrier: () => Promise<void>;
@@ -69,7 +66,6 @@ export class CommandRunner {
   /** Submitted but not yet applied, oldest first. */
   #pending: SequencedOp[] = [];
   /** The outcome of the op that was submitted last. */
-  #lastOutcome: Promise<StoreOutcome> | undefined;
   /** Increases when pending ops may have been overtaken. Commands from before must run again. */
   #generation = 0;
   /** Calls that wait for pending ops. */
@@ -156,9 +152,9 @@ export class CommandRunner {
     applyOp({ type: this.#options.state.type, op: sequenced, tx, takeBack });
     let outcome: StoreOutcome;
     try {
-      this.#lastOutcome = this.#propose(op);
-      run.submitted(op.seq, this.#lastOutcome);
-      outcome = await this.#lastOutcome;
+      const proposed = this.#options.propose(op);
+      run.submitted(op.seq, proposed);
+      outcome = await proposed;
     } catch (error) {
       if (generation === this.#generation) this.reset();
       throw error;
@@ -169,17 +165,6 @@ export class CommandRunner {
     }
     run.applied({ seq: op.seq, generation: this.#generation });
     return { id: sequenced.id, hash: sequenced.hash };
-  }
-
-  /** Takes the last pending op. If it has to wait for the one before it, it fails with that one. */
-  #propose(op: StoreOp): Promise<StoreOutcome> {
-    const { propose } = this.#options;
-    if (op.after !== undefined || this.#pending.length === 1) return propose(op);
-    const generation = this.#generation;
-    return this.#lastOutcome!.then(({ kind }) => {
-      if (kind !== "applied" || generation !== this.#generation) throw new Overtaken();
-      return propose(op);
-    });
   }
 
   #compose(payload: object): StoreOp {
@@ -210,7 +195,7 @@ export class CommandRunner {
     if (schema > state.row.schema) this.#options.requireSchema(schema);
     const { seq, timestamp: last } = this.#position();
     clock.witness(last);
-    const after = this.#options.clusterVersion() < CHAINING_VERSION ? undefined : this.#pending.at(-1)?.id;
+    const after = this.#pending.at(-1)?.id;
     const timestamp = clock.tick();
     return { kind: "op", store: name, seq: seq + 1, after, author, timestamp, schema, payload: bytes };
   }

@@ -1,5 +1,13 @@
 /** Computes the hash and id of an op from its content and position. Each member gets the same result. */
-import { makeId, sha256Parts, u64be, utf8, type Hash, type IntentionId } from "@lattice/model";
+import {
+  isStackOverflow,
+  makeId,
+  sha256Parts,
+  u64be,
+  utf8,
+  type Hash,
+  type IntentionId,
+} from "@lattice/model";
 import type { Op, StoreType } from "@lattice/store";
 import type { OpRow } from "./store-rows.ts";
 import type { StoreOp } from "./store-request.ts";
@@ -37,7 +45,8 @@ export function readOp(
       timestamp,
       payload: type.payload.fromBinary(new Uint8Array(payload)) as object,
     };
-  } catch {
+  } catch (error) {
+    if (isStackOverflow(error)) throw error;
     return undefined;
   }
 }

@@ -3,7 +3,7 @@
  *
  *   about  [type, schema, layout, type, schema, layout, …]
  *
- * Members of release 0.1 send nothing. Nothing is known about disconnected members.
+ * Nothing is known about disconnected members.
  */
 import { LatticeError, utf8 } from "@lattice/model";
 import { PackReader, PackWriter, type MemberId } from "@lattice/raft";
@@ -48,7 +48,6 @@ export interface OtherMembers {
   readonly others: readonly { readonly id: MemberId; readonly name: string }[];
   /** Only connected members. */
   readonly versions: ReadonlyMap<MemberId, MemberVersion>;
-  readonly clusterVersion: number;
 }
 
 /**
@@ -57,7 +56,7 @@ export interface OtherMembers {
  */
 export function requireCreatable(
   { type, schema, layout = FIRST_LAYOUT }: StoreType,
-  { others, versions, clusterVersion }: OtherMembers,
+  { others, versions }: OtherMembers,
 ): void {
   const what = `a new store of type ${type} needs`;
   for (const { id, name } of others) {
@@ -69,8 +68,6 @@ export function requireCreatable(
       `${what} layout ${layout}, and member "${name}" has a module with layout ${known.layout}: use the same module everywhere`,
     );
   }
-  if (layout !== FIRST_LAYOUT && clusterVersion < RAISING_VERSION)
-    throw tooEarly(`${what} layout ${layout}`, clusterVersion);
 }
 
 /**
@@ -79,7 +76,7 @@ export function requireCreatable(
  */
 export function requireSchema(
   { type, schema }: Pick<KnownType, "type" | "schema">,
-  { others, versions, clusterVersion }: OtherMembers,
+  { others, versions }: OtherMembers,
 ): void {
   const what = `this write needs schema ${schema} of ${type}`;
   for (const { id, name } of others) {
@@ -89,10 +86,9 @@ export function requireSchema(
   const silent = others.find(({ id }) => knownBy(versions.get(id), type) === undefined);
   if (silent !== undefined) {
     throw refusal(
-      `${what}, and member "${silent.name}" does not say whether it knows that: start or update it, then try again`,
+      `${what}, and member "${silent.name}" does not say whether it knows that: start it, then try again`,
     );
   }
-  if (clusterVersion < RAISING_VERSION) throw tooEarly(what, clusterVersion);
 }
 
 /** Throws `failed-precondition` if this module uses another layout than the rows of the store. */
@@ -107,9 +103,9 @@ export function requireLayout(
   );
 }
 
-/** Returns schema 0 if the member does not know the type, and undefined if it does not report its types. */
+/** Returns schema 0 if the member does not know the type, and undefined if it is not connected. */
 function knownBy(version: MemberVersion | undefined, type: string): KnownType | undefined {
-  if (version === undefined || version.about.length === 0) return undefined;
+  if (version === undefined) return undefined;
   const known = decodeKnownTypes(version.about).find((each) => each.type === type);
   return known ?? { type, schema: 0, layout: FIRST_LAYOUT };
 }
@@ -122,13 +118,6 @@ function knowsLess(less: {
   const { what, name, known } = less;
   const knows = known.schema === 0 ? "does not know that type" : `knows schema ${known.schema}`;
   return refusal(`${what}, and member "${name}" ${knows}: update its module, then try again`);
-}
-
-function tooEarly(what: string, clusterVersion: number): LatticeError {
-  return refusal(
-    `${what}, which has to wait for cluster version ${RAISING_VERSION}, and the cluster runs version ${clusterVersion}: ` +
-      `"cluster status" shows which members to update`,
-  );
 }
 
 function refusal(text: string): LatticeError {

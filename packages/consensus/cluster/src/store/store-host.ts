@@ -30,7 +30,6 @@ export interface StoreHostOptions {
   readonly readBarrier: () => Promise<void>;
   readonly atLeader: StorePorts["atLeader"];
   readonly isLeader: () => boolean;
-  readonly clusterVersion: StorePorts["clusterVersion"];
   readonly onFull?: StorePorts["onFull"];
   readonly requireSchema: StorePorts["requireSchema"];
   /** Throws `failed-precondition` if the cluster cannot create a store of this type now. */
@@ -50,7 +49,7 @@ export class StoreHost {
 
   constructor(options: StoreHostOptions) {
     this.#options = options;
-    const { propose, readBarrier, atLeader, isLeader, clusterVersion, requireSchema } = options;
+    const { propose, readBarrier, atLeader, isLeader, requireSchema } = options;
     this.#ports = {
       // A hash instead of a public key: it is the same on all members, and nobody can sign with it.
       author: sha256(utf8(`lattice cluster ${options.clusterId.toString(16)}`)) as Uint8Array as PubKey,
@@ -59,7 +58,6 @@ export class StoreHost {
       readBarrier,
       atLeader,
       isLeader,
-      clusterVersion,
       requireSchema,
       onFull: options.onFull,
     };

@@ -36,7 +36,6 @@ export interface StorePorts {
   readonly atLeader: (store: string, method: string, message: Uint8Array) => Promise<Uint8Array>;
   readonly isLeader: () => boolean;
   /** See `CommandRunnerOptions` for these. */
-  readonly clusterVersion: () => number;
   readonly onFull?: (() => void) | undefined;
   readonly requireSchema: (type: string, schema: number) => void;
 }

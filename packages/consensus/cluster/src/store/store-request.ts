@@ -7,9 +7,6 @@
 import { LatticeError, u64be, utf8, type Hlc, type IntentionId, type PubKey } from "@lattice/model";
 import { PackReader, PackWriter } from "@lattice/raft";
 
-/** From this cluster version on, an op can name the op before it. */
-export const CHAINING_VERSION = 4;
-
 export interface CreateStore {
   readonly kind: "create";
   readonly name: string;
@@ -27,7 +24,7 @@ export interface StoreOp {
   readonly store: string;
   /** The position of the op in its store, from 1 on. */
   readonly seq: number;
-  /** The op that must have the position before it. Needs `CHAINING_VERSION`. */
+  /** The op that must have the position before it. */
   readonly after?: IntentionId | undefined;
   readonly author: PubKey;
   readonly timestamp: Hlc;

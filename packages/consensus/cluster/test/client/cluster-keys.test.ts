@@ -4,7 +4,8 @@ import { daemon } from "@lattice/proto";
 import { expect, onTestFinished, test } from "vitest";
 import { LocalCluster } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { until } from "../../../../../test/harness/until.ts";
-import { openClusterClient, openClusterView, type OpenClusterView } from "../../src/client/index.ts";
+import { openClusterClient, openClusterView } from "../../src/client/index.ts";
+import { type OpenClusterView } from "../../src/client/cluster-view.ts";
 
 const decoder = new TextDecoder();
 

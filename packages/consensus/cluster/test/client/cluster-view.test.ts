@@ -4,7 +4,8 @@ import { daemon } from "@lattice/proto";
 import { expect, onTestFinished, test } from "vitest";
 import { LocalCluster } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { until } from "../../../../../test/harness/until.ts";
-import { openClusterView, type ClusterViewOptions, type OpenClusterView } from "../../src/client/index.ts";
+import { openClusterView } from "../../src/client/index.ts";
+import { type ClusterViewOptions, type OpenClusterView } from "../../src/client/cluster-view.ts";
 import { ScriptedMember } from "./scripted-member.ts";
 
 const { ClusterMember_Role: Role } = daemon;

@@ -2,7 +2,8 @@ import { EtcdError, etcdserverpb, type mvccpb } from "@lattice/etcd-proto";
 import { GrpcCode, GrpcError, type StreamCall } from "@lattice/grpc-front";
 import { utf8 } from "@lattice/model";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { openClusterClient, WatchCompacted, type ClusterClient } from "../../src/client/index.ts";
+import { openClusterClient, type ClusterClient } from "../../src/client/index.ts";
+import { WatchCompacted } from "../../src/client/watch.ts";
 import { ScriptedMember } from "./scripted-member.ts";
 
 type WatchResponse = etcdserverpb.WatchResponse;

@@ -18,10 +18,7 @@ class World {
   #timers: { atMs: number; callback: () => void }[] = [];
   readonly members;
 
-  readonly version: number;
-
-  constructor(version = 2) {
-    this.version = version;
+  constructor() {
     this.members = [0, 1, 2].map((at) => this.#member(at, { rows: new Map(), applied: 0 }));
   }
 
@@ -84,7 +81,6 @@ class World {
     const leases = new MemberLeases({
       machine: {
         keys: { leases: () => disk.rows.values(), lease: (id: bigint) => disk.rows.get(id) },
-        versions: { inForce: this.version },
       },
       port: { proposeOwn: async (kind: RequestKind, body: Uint8Array) => this.#propose(kind, body) },
       leadership: {
@@ -186,14 +182,6 @@ test("a new leader sees a renewal that it had not applied yet", async () => {
   await world.lead(1);
   await world.pass(60_000);
   expect(world.endedAtMs.get(1n)).toBe(40_000);
-});
-
-test("beside members of release 0.1, short leases get no checkpoints", async () => {
-  const world = new World(1);
-  await world.lead(0);
-  world.grant(1n, 20);
-  await changeLeaders(world, { everyMs: 3000, forMs: 40_000 });
-  expect(world.log).toHaveLength(1);
 });
 
 test("no lease ends early, whatever members lag, restart or lead", async () => {

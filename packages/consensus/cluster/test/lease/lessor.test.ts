@@ -10,6 +10,8 @@ class World {
   readonly rows = new Map<bigint, LeaseRow>();
   readonly revoked: { id: bigint; atMs: number }[] = [];
   readonly checkpoints: LeaseCheckpoint[][] = [];
+  /** The term of each entry in `checkpoints`. */
+  readonly terms: number[] = [];
   isReachable = true;
   checkpointsFail = false;
   /** Checkpoints are committed once it resolves. */
@@ -25,16 +27,16 @@ class World {
     },
     leases: () => this.rows.values(),
     leftMs: () => undefined,
-    hasCountdowns: () => false,
     revoke: async (id) => {
       if (!this.isReachable) throw new Error("no leader");
       this.rows.delete(id);
       this.revoked.push({ id, atMs: this.nowMs });
       this.lessor.revoked(id);
     },
-    checkpoint: async (checkpoints) => {
+    checkpoint: async (checkpoints, of) => {
       if (this.checkpointsFail) throw new Error("no leader");
       this.checkpoints.push([...checkpoints]);
+      this.terms.push(of);
       this.checkpointed();
       if (this.disk !== undefined) await this.disk;
       for (const { id, remainingSeconds } of checkpoints) {
@@ -171,14 +173,18 @@ test("a renewal of an expiring lease waits for the revocation, or for a new lead
   expect(world.goneIds).toEqual([1n]);
 });
 
-test("the remaining time of long leases is saved, and a new leader continues from it", async () => {
+test("the remaining time of a lease is saved, again and again if it is long, and a new leader continues from it", async () => {
   const world = new World();
   world.lessor.promote(term(1), 0);
   world.grant(1n, 3600);
   world.grant(2n, 60);
   await world.pass(10 * 60_000 - 1);
   world.lessor.demote();
-  expect(world.checkpoints.flat()).toEqual([{ id: 1n, remainingSeconds: 3300 }]);
+  expect(world.checkpoints.flat()).toEqual([
+    { id: 1n, remainingSeconds: 3600 },
+    { id: 2n, remainingSeconds: 60 },
+    { id: 1n, remainingSeconds: 3300 },
+  ]);
   world.lessor.promote(term(1), 0);
   expect(world.lessor.remainingMs(1n)).toBe(3300_000);
   await world.lessor.renew(1n, world.nowMs);
@@ -205,8 +211,9 @@ test("remaining times of an earlier term are not saved", async () => {
     world.checkpointed = () => {};
     world.lessor.promote(term(2), 0);
   };
-  await world.pass(5 * 60_000);
-  expect(world.checkpoints.map(({ length }) => length)).toEqual([1000]);
+  await world.pass(60_000);
+  expect(world.checkpoints.map(({ length }) => length)).toEqual([1000, 1000, 500]);
+  expect(world.terms).toEqual([1, 2, 2]);
 });
 
 test("thousands of leases that expire at once are revoked in portions", async () => {

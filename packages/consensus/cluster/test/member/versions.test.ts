@@ -26,43 +26,60 @@ async function untilVersion(cluster: LocalCluster, version: number): Promise<voi
 }
 
 describe("the cluster version", () => {
+  it("is the latest from the first write on, even if a founding member is missing", async () => {
+    await using cluster = new LocalCluster();
+    const names = ["m1", "m2", "m3"];
+    const members: Record<string, string> = {};
+    for (const name of names) members[name] = await cluster.addressOf(name);
+    for (const name of names.slice(1)) await cluster.start(name, { initial: { members } });
+    const leader = await cluster.leader();
+    await put(leader, "key", "first");
+    expect(await releaseOf(leader)).toMatchObject({ supportedVersion: 4, clusterVersion: 4 });
+  });
+
+  it("of old data rises with the first leader, even if a member is missing", async () => {
+    await using cluster = await LocalCluster.start(3, { supportedVersion: 1 });
+    await put(cluster.get("m1"), "key", "old");
+    for (const name of ["m1", "m2", "m3"]) await cluster.stop(name);
+    for (const name of ["m1", "m2"]) await cluster.start(name, { supportedVersion: 4 });
+    const leader = await cluster.leader();
+    await put(leader, "other", "new");
+    expect(await releaseOf(leader)).toMatchObject({ clusterVersion: 4 });
+    expect(await valueOf(leader, "key")).toBe("old");
+  });
+
   it("rises when all members support the next one, and survives restarts", async () => {
-    await using cluster = await LocalCluster.start(3, { supportedVersion: 1, release: "a" });
+    await using cluster = await LocalCluster.start(3, { release: "a" });
     for (const name of ["m1", "m2", "m3"]) {
-      await put(cluster.get("m1"), "key", name);
+      await put(cluster.get(name), "key", name);
       expect(await releaseOf(cluster.get(name))).toEqual({
         name: "a",
-        supportedVersion: 1,
-        clusterVersion: 1,
+        supportedVersion: 4,
+        clusterVersion: 4,
       });
       await cluster.stop(name);
-      await cluster.start(name, { supportedVersion: 2, release: "b" });
+      await cluster.start(name, { supportedVersion: 5, release: "b" });
       await cluster.leader();
     }
-    await untilVersion(cluster, 2);
-    expect(await releaseOf(cluster.get("m2"))).toEqual({ name: "b", supportedVersion: 2, clusterVersion: 2 });
+    await untilVersion(cluster, 5);
+    expect(await releaseOf(cluster.get("m2"))).toEqual({ name: "b", supportedVersion: 5, clusterVersion: 5 });
     await cluster.stop("m2");
-    await expect(cluster.start("m2", { supportedVersion: 1 })).rejects.toThrow(
-      "the cluster runs version 2, but this Lattice supports only version 1: update Lattice, then start this member again",
+    await expect(cluster.start("m2", { supportedVersion: 4 })).rejects.toThrow(
+      "the cluster runs version 5, but this Lattice supports only version 4: update Lattice, then start this member again",
     );
-    await cluster.start("m2", { supportedVersion: 2 });
-    await untilVersion(cluster, 2);
+    await cluster.start("m2", { supportedVersion: 5 });
+    await untilVersion(cluster, 5);
     await cluster.leader();
     expect(await valueOf(cluster.get("m2"), "key")).toBe("m3");
   });
 
-  it("decides whether the status needs a login", async () => {
+  it("does not decide whether the status needs a login", async () => {
     await using cluster = await LocalCluster.start(1, { supportedVersion: 1 });
-    const { client } = await cluster.leader();
-    await client.ask(etcdserverpb.Auth, "UserAdd", { name: "root", password: "secret" });
-    await client.ask(etcdserverpb.Auth, "UserGrantRole", { user: "root", role: "root" });
-    await client.ask(etcdserverpb.Auth, "AuthEnable", {});
-    expect(await releaseOf(cluster.get("m1"))).toMatchObject({ clusterVersion: 1 });
-    await cluster.stop("m1");
-    const updated = await cluster.start("m1", { supportedVersion: 2 });
-    await until(async () =>
-      expect(await statusOfCall(releaseOf(updated))).toBe("3 etcdserver: user name is empty"),
-    );
+    const seat = await cluster.leader();
+    await seat.client.ask(etcdserverpb.Auth, "UserAdd", { name: "root", password: "secret" });
+    await seat.client.ask(etcdserverpb.Auth, "UserGrantRole", { user: "root", role: "root" });
+    await seat.client.ask(etcdserverpb.Auth, "AuthEnable", {});
+    expect(await statusOfCall(releaseOf(seat))).toBe("3 etcdserver: user name is empty");
   });
 
   it("waits for learners, and excludes one that is too old until it is updated", async () => {

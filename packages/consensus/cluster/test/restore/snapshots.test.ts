@@ -9,7 +9,8 @@ import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { LocalCluster } from "../../../../../test/harness/clusters/local-cluster.ts";
 import { snapshotOf } from "../../../../../test/harness/clusters/requests.ts";
 import { until } from "../../../../../test/harness/until.ts";
-import { openClusterClient, type ClusterClient, type UserPassword } from "../../src/client/index.ts";
+import { openClusterClient, type ClusterClient } from "../../src/client/index.ts";
+import { type UserPassword } from "../../src/client/auth-token.ts";
 import { restoreSnapshot, type RestoreOptions } from "../../src/index.ts";
 import { encodeRevisionKey } from "../../src/restore/etcd-buckets.ts";
 import { wantedFormat } from "../../src/restore/snapshot-format.ts";
@@ -222,7 +223,7 @@ describe("a restore fails, and leaves nothing behind", () => {
 it.each([
   ["etcd", { "user-agent": "grpc-go/1.59.0", hasleader: "true" }],
   ["etcd", { "user-agent": "grpc-node-js/1.14.7" }],
-  ["lattice", { "user-agent": "grpc-node-js/1.14.7", hasleader: "true" }],
+  ["etcd", { "user-agent": "grpc-node-js/1.14.7", hasleader: "true" }],
   ["lattice", { "lattice-snapshot-format": "lattice" }],
 ])("the format is %s for the headers %j", (format, headers) => {
   expect(wantedFormat(new Map(Object.entries(headers)))).toBe(format);

@@ -13,11 +13,9 @@ function numberIn(numbers: StateTableReader, name: string): number {
   return Number(new TextDecoder().decode(numbers.get(utf8(name))));
 }
 
-describe.each([3, 4])("in cluster version %i", (version) => {
-  const open = (): FakeLog => Object.assign(new FakeLog(), { version });
-
+describe("pending ops", () => {
   test("an op is not applied after another op than its command saw", async () => {
-    const log = open();
+    const log = new FakeLog();
     const runs = Promise.allSettled([log.run("a?0"), log.run("a?1")]);
     log.other.add("a", 10);
     await log.settle();
@@ -26,7 +24,7 @@ describe.each([3, 4])("in cluster version %i", (version) => {
   });
 
   test("an op that was given up and arrives late overtakes all newer ones", async () => {
-    const log = open();
+    const log = new FakeLog();
     const lost = log.run("a+10");
     const { op, reject } = log.proposed.shift()!;
     reject(new Error("lost"));
@@ -39,7 +37,7 @@ describe.each([3, 4])("in cluster version %i", (version) => {
   });
 
   test("equal ops of two leaders do not hide that earlier ones differ", async () => {
-    const log = open();
+    const log = new FakeLog();
     const theirs: Proposed[] = [];
     const previous = log.addRunner(theirs);
     const runs = Promise.allSettled([
@@ -62,7 +60,7 @@ describe.each([3, 4])("in cluster version %i", (version) => {
     });
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 40, size: "max" }), async (steps) => {
-        const log = open();
+        const log = new FakeLog();
         const queues: Proposed[][] = [log.proposed, []];
         const runners = [log.runner, log.addRunner(queues[1]!)];
         const late: Proposed[] = [];
@@ -109,18 +107,6 @@ describe.each([3, 4])("in cluster version %i", (version) => {
 function commandIn(key: Uint8Array): string {
   return new TextDecoder().decode(key).split(":")[0]!;
 }
-
-test("before cluster version 4, an op is proposed only after the previous one is applied", async () => {
-  const log = new FakeLog();
-  log.version = 3;
-  const runs = Promise.all([log.run("a?0"), log.run("a?1"), log.run("a?2")]);
-  for (const seq of [1, 2, 3]) {
-    await turn();
-    expect(log.proposed.map(({ op }) => [op.seq, op.after])).toEqual([[seq, undefined]]);
-    log.commit();
-  }
-  await runs;
-});
 
 describe("a command that waits", () => {
   test("does not write what it read from a dropped op", async () => {

@@ -33,7 +33,6 @@ export class FakeLog {
   barriers: (() => void)[] = [];
   holdsBarriers = false;
   fullCount = 0;
-  version = LATEST_VERSION;
   /** Another member that writes to the same store. */
   readonly other: FakeOther;
   readonly #runners: CommandRunner[] = [];
@@ -67,7 +66,6 @@ export class FakeLog {
       propose: (op) => new Promise((resolve, reject) => proposed.push({ op, resolve, reject })),
       readBarrier: () =>
         this.holdsBarriers ? new Promise((resolve) => this.barriers.push(resolve)) : Promise.resolve(),
-      clusterVersion: () => this.version,
       requireSchema: () => {},
       onFull: () => (this.fullCount += 1),
     });
@@ -107,7 +105,7 @@ export class FakeLog {
     const changes: StoreChange[] = [];
     const types = new Map([[tally.type, tally]]);
     const outcome = this.storage.transaction((table) =>
-      applyStoreRequest({ table, types, changes, version: this.version }, request),
+      applyStoreRequest({ table, types, changes, version: LATEST_VERSION }, request),
     );
     this.changes.push(...changes);
     for (const change of changes) for (const runner of this.#runners) runner.applied(change);

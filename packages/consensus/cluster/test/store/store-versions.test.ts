@@ -67,22 +67,20 @@ describe("before a proposal", () => {
     { id: b, name: "b" },
   ];
 
-  /** The types that each member reports. Undefined stands for a member of release 0.1. */
-  function members(types: readonly (readonly StoreType[] | undefined)[], clusterVersion = 2): OtherMembers {
+  /** The types that each connected member reports. */
+  function members(types: readonly (readonly StoreType[])[]): OtherMembers {
     const versions = types.map((known, at) => {
-      const about = known === undefined ? new Uint8Array() : encodeKnownTypes(known);
-      return [others[at]!.id, { supported: 2, inForce: clusterVersion, about }] as const;
+      const version = { supported: 4, inForce: 4, about: encodeKnownTypes(known), promiseMs: 0, release: "" };
+      return [others[at]!.id, version] as const;
     });
-    return { others, versions: new Map(versions), clusterVersion };
+    return { others, versions: new Map(versions) };
   }
   const write = { type: later.type, schema: 2 };
 
   it.each([
     [members([[later], [earlier]]), 'member "b" knows schema 1: update its module'],
     [members([[], [later]]), 'member "a" does not know that type: update its module'],
-    [members([[later], undefined]), 'member "b" does not say whether it knows that'],
     [members([[later]]), 'member "b" does not say whether it knows that'],
-    [members([[later], [later]], 1), "has to wait for cluster version 2, and the cluster runs version 1"],
   ])("an op that some member could misread is refused (%#)", (known, why) => {
     expect(() => requireSchema(write, known)).toThrow(why);
   });
@@ -94,12 +92,11 @@ describe("before a proposal", () => {
   it.each([
     [later, members([[later], [earlier]]), 'member "b" knows schema 1: update its module'],
     [later, members([[relaid], [later]]), 'member "a" has a module with layout 2'],
-    [relaid, members([[relaid], [relaid]], 1), "has to wait for cluster version 2"],
   ])("a store that some member could not apply is refused (%#)", (type, known, why) => {
     expect(() => requireCreatable(type, known)).toThrow(why);
   });
 
-  it("a store can be created with members of release 0.1, and with unreachable ones", () => {
-    expect(() => requireCreatable(later, members([undefined], 1))).not.toThrow();
+  it("a store can be created with unreachable members", () => {
+    expect(() => requireCreatable(later, members([]))).not.toThrow();
   });
 });

@@ -32,8 +32,6 @@ export interface MemoryMember {
   readonly cluster: ClusterId;
   readonly id: MemberId;
   readonly events: PeerEvents;
-  /** Methods that this member does not know, like an older release. */
-  readonly lacks?: string | readonly string[] | undefined;
 }
 
 export class MemoryPeers {
@@ -140,7 +138,7 @@ class MemoryPeer implements PeerNetwork {
   }
 
   handle(method: string, handler: CallHandler, options: HandleOptions = {}): void {
-    if (!this.#lacks(method)) this.#methods.set(method, { handler, ...options });
+    this.#methods.set(method, { handler, ...options });
   }
 
   send(message: Message): void {
@@ -178,7 +176,6 @@ class MemoryPeer implements PeerNetwork {
     request: Uint8Array,
     { signal }: CallOptions,
   ): Promise<Uint8Array> {
-    if (this.#lacks(method)) throw noSuchMethod(method);
     const peer = this.knows(to) ? this.#network.get(to) : undefined;
     if (this.#isClosed || peer === undefined) throw notSent(to, "there is no connection to it");
     return this.#ask(peer, { method, request, caller: this.id, signal });
@@ -232,10 +229,6 @@ class MemoryPeer implements PeerNetwork {
   refuse(by: MemoryPeer): void {
     if (this.#isClosed || by.asOf <= this.#asOf) return;
     this.#member.events.refused(by.id, "removed", `member ${this.id} was removed from the cluster`);
-  }
-
-  #lacks(method: string): boolean {
-    return [this.#member.lacks].flat().includes(method);
   }
 
   #admits(from: MemoryPeer): boolean {

@@ -7,8 +7,7 @@
  *   "raft.timelines"   [is forked, timelines]   → timelines
  *
  * Rules
- *  1. A member takes Raft messages only from members that have answered this call since they connected. Older releases
- *     answer `unimplemented`, and are trusted.
+ *  1. A member takes Raft messages only from members that have answered this call since they connected.
  *  2. A member that another one knows to have been further has been rolled back. It fails, and refuses the call.
  *  3. Members that know forked timelines, or have committed different entries, have different histories. They ignore
  *     each other, and neither changes its data. A member fails if that leaves it no majority, or if the other one leads.
@@ -147,7 +146,7 @@ export class HistoryGuard {
     if (this.#peerOf(member).callCount === 0) void this.#ask(member);
   }
 
-  /** Returns whether the member has answered. If not, the next message or round asks again. Never rejects. */
+  /** Returns whether the member has answered. Never rejects. */
   async #ask(member: MemberId): Promise<boolean> {
     const { network, timelines, signal } = this.#options;
     if (signal.aborted) return false;
@@ -162,8 +161,9 @@ export class HistoryGuard {
       this.#compare(member, await network.call(member, METHOD, request.written, { signal }));
       // Only now is it certain that the other side knows, and can raise an alarm.
       if (this.#forked.has(member) && !this.#hasMajority) this.#fail(forked(this.#forked));
-    } catch (error) {
-      if (LatticeError.from(error).code !== "unimplemented") return false;
+    } catch {
+      // The next message or round asks again.
+      return false;
     } finally {
       peer.callCount -= 1;
     }

@@ -48,8 +48,8 @@ export interface FetchStateOptions {
 }
 
 /**
- * Asks the members in turn, and returns the one that gave its state. Rejects with `unimplemented` if a majority runs
- * a release without these calls, and with `unavailable` and their reasons if none gives its state in time.
+ * Asks the members in turn, and returns the one that gave its state. Rejects with `unavailable` and their reasons
+ * if none gives its state in time.
  */
 export async function fetchState(options: FetchStateOptions): Promise<MemberId> {
   const { members, clock, graceMs, signal } = options;
@@ -62,9 +62,6 @@ export async function fetchState(options: FetchStateOptions): Promise<MemberId> 
       if (signal.aborted || staged.code === "disk-full") throw staged;
       errors.push(staged);
     }
-    const olderCount = errors.filter(({ code }) => code === "unimplemented").length;
-    if (olderCount > (members.length + 1) / 2)
-      throw new LatticeError("unimplemented", "the other members run an older release");
     if (members.length > 0 && clock.nowMs() < untilMs) continue;
     const reasons = errors.map(({ message }) => message).join("; ");
     throw new LatticeError("unavailable", reasons || "there is no other member");

@@ -5,7 +5,7 @@
  *   "raft.state"   [cluster, member, base, timelines]  → [id, membership]: opens a view at or after `base`, a committed entry
  *   "raft.pieces"  [member, index, checksum]           → [checksum, [piece, …]]: the next pieces of that view; none at its end
  *
- * Release 0.3 sends no timelines, and ignores them.
+ * A member without a timeline file sends no timelines.
  * A checksum is the CRC-32 of all pieces so far. So neither side misses a lost, repeated or changed piece.
  */
 import {

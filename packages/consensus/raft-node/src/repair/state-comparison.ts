@@ -1,16 +1,15 @@
 /**
- * Compares the states of the members. The leader appends a *hash mark*: a data entry without requests, which every
- * release applies as nothing. Each member hashes its state at exactly that entry, asks the voters for their hashes,
+ * Compares the states of the members. The leader appends a *hash mark*: a data entry without requests, which changes
+ * nothing. Each member hashes its state at exactly that entry, asks the voters for their hashes,
  * and judges itself. So compactions and snapshots cannot make equal states look different.
  *
  *   "raft.mark"   []        → [index]                   the leader appends a mark
  *   "raft.hash"   [index]   → [PENDING] or [NONE] or [KNOWN, hash, about]
  *
- * Members of older releases have no hash. Members that differ in `about` may store the same operation differently,
- * so they ignore each other's hashes.
+ * Members that differ in `about` may store the same operation differently, so they ignore each other's hashes.
  */
 import { createHash } from "node:crypto";
-import { equalBytes, LatticeError } from "@lattice/model";
+import { equalBytes } from "@lattice/model";
 import { pause } from "@lattice/model/internal/waiting";
 import {
   EntryKind,
@@ -214,8 +213,8 @@ export class StateComparison {
           return equalBytes(from.bin(), about) ? hash : undefined;
         }
         waitMs = HASH_WAIT_MS;
-      } catch (error) {
-        if (LatticeError.from(error).code === "unimplemented") return undefined;
+      } catch {
+        // A member that does not answer gets less time than one that is still hashing.
         waitMs = SILENT_TIMEOUTS_MAX * electionTimeoutMs;
       }
       await this.#pause();

@@ -98,12 +98,16 @@ export class SnapshotSender {
     const { machine, machineTurn, files, clock } = this.#options;
     let file: SnapshotFile | undefined;
     try {
-      const { view, membership } = await machineTurn.run(async () => {
+      const taken = await machineTurn.run(async () => {
         await machine.checkpoint();
+        // A slow disk may have cost this member its lead, and its log may now begin at a later snapshot than its state.
+        if (driver.raft.role !== "leader") return undefined;
         const made = machine.view();
         // Later the log may be compacted.
         return { view: made, membership: driver.raft.membershipAt(made.id.index) };
       });
+      if (taken === undefined) return;
+      const { view, membership } = taken;
       await using pieces = view;
       this.#makingIndex = pieces.id.index;
       file = new CheckedFile(await files.create(`out-${pieces.id.index}`));

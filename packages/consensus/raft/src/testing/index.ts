@@ -1,7 +1,2 @@
 /** Test doubles. Only tests, benchmarks and the simulator may import them. */
-export {
-  afterWrite,
-  MemoryRaftStorage,
-  NOTHING_PERSISTED,
-  type MemoryRaftStorageOptions,
-} from "./memory-raft-storage.ts";
+export { afterWrite, MemoryRaftStorage, NOTHING_PERSISTED } from "./memory-raft-storage.ts";

@@ -13,12 +13,12 @@ import {
   type PersistentChange,
   type Persisted,
   type RaftOptions,
-  type RaftStart,
   type ReadResult,
   type Ready,
   type SnapshotChunk,
   type SnapshotMeta,
 } from "@lattice/raft";
+import { type RaftStart } from "../../src/raft.ts";
 import { afterWrite } from "@lattice/raft/testing";
 import { describeEntry, describeMembership, describeMessage, formatEntries } from "./format.ts";
 

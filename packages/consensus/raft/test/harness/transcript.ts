@@ -7,7 +7,8 @@
  *
  * A transcript is correct if running its commands reproduces the text. The commands are documented below.
  */
-import { memberId, type MembershipChange, type Message, type Proposed, type Refusal } from "@lattice/raft";
+import { memberId, type MembershipChange, type Message, type Refusal } from "@lattice/raft";
+import { type Proposed } from "../../src/leader/leader.ts";
 import { describeMember, describeMessage, describePeers } from "./format.ts";
 import { World, type MessageFilter } from "./world.ts";
 

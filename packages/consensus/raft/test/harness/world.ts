@@ -16,12 +16,12 @@ import {
   type MembershipChange,
   type Message,
   type Persisted,
-  type Proposed,
   type Raft,
   type RaftOptions,
   type RaftStatus,
   type Refusal,
 } from "@lattice/raft";
+import { type Proposed } from "../../src/leader/leader.ts";
 import { NOTHING_PERSISTED } from "@lattice/raft/testing";
 import { describeMessage } from "./format.ts";
 import { Member, type Surroundings } from "./member.ts";

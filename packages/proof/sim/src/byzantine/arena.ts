@@ -16,8 +16,6 @@ export interface Arena {
   /** The time that a correct clock shows. */
   readonly wallMs: number;
   readonly honest: readonly Victim[];
-  /** Whether the role of a liar may rise, which makes its earlier writes valid. */
-  readonly mayPromote: boolean;
   /** Set if the world checks who has written each intention. */
   readonly authors?: Pick<Authors, "isLiar" | "mayBeCut">;
   tell(who: Machine, text: string): void;

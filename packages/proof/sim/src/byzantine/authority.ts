@@ -22,8 +22,6 @@ export const AUTHORITY: Attacks = {
   "by a reader": async (liar) => {
     if (liar.isWriter) return;
     const made = liar.forger.chain(3, { ops: liar.forger.write(UNAUTHORISED) });
-    // Not for a non-member: if it is admitted later, its earlier writes become valid. So does a promotion.
-    if (liar.role === Role.READER && !liar.world.mayPromote) liar.forbid(...made);
     await liar.send(made, liar.victim, 5_000);
   },
 

@@ -1,5 +1,5 @@
 /**
- * A second implementation of who has which role (weaver.md §7, people.md §1 and §2), which reads only a log. It shares no code with
+ * A second implementation of who has which role (weaver.md §7, people.md §1 to §3), which reads only a log. It shares no code with
  * the product's settlement, and settles nothing in order. It asks whether an op has a role, and for that whether a senior has cut
  * it. That ends, because each question is about a higher rank.
  *
@@ -24,8 +24,10 @@ import {
   PEOPLE_LEVEL,
   revocationName,
   Role,
+  TICKET_LEVEL,
   verifyInviteProof,
   verifyNotice,
+  verifyUse,
 } from "@lattice/systemstore";
 import type { NaiveHistory, Written } from "./naive-history.ts";
 
@@ -36,6 +38,8 @@ export interface Grant {
   readonly person: string;
   readonly kind: KeyKind;
   readonly role: Role;
+  /** Only tickets that found a person are modelled, and not those for a device. */
+  readonly isTicket?: boolean | undefined;
   /** The names of the revocations that do not apply to it. */
   readonly lifted: readonly string[];
 }
@@ -57,12 +61,15 @@ interface Ending {
   readonly role: Role;
   readonly seen: readonly string[];
   readonly tips: readonly Uint8Array[];
+  /** A closing ends only tickets, and nothing else ends those. */
+  readonly isClosing?: boolean;
 }
 
 /** What an op asks for. It has a `person` only with a consent that its author may use. */
 interface Admission extends Omit<Grant, "person"> {
   readonly at: Intention;
   readonly person: string | undefined;
+  readonly isUse?: boolean;
   /** If a writer has redeemed an invite: the invites that its proof fits. */
   readonly invites?: readonly Intention[];
 }
@@ -86,6 +93,7 @@ export class NaiveRoles {
   readonly #endingsAt = new Map<Grant, (readonly Ending[])[]>();
   #endings: Ending[] = [];
   #raiseId: string | undefined;
+  #hasTickets = false;
   readonly rootCuts: Cuts;
   /** All in the log, also those that do not count. */
   readonly admissions: Admission[] = [];
@@ -198,8 +206,9 @@ export class NaiveRoles {
     const id = bytesKey(at.id);
     const by = bytesKey(at.author);
     if (op.oneofKind === "setSchema") {
-      const isRaise = op.setSchema.schema >= LEVEL_BASE + PEOPLE_LEVEL;
-      if (isRaise && (this.#highest.get(by) ?? 0) >= Role.ADMIN) this.#raiseId ??= id;
+      const level = (this.#highest.get(by) ?? 0) >= Role.ADMIN ? op.setSchema.schema - LEVEL_BASE : 0;
+      if (level >= PEOPLE_LEVEL) this.#raiseId ??= id;
+      if (level >= TICKET_LEVEL) this.#hasTickets = true;
     } else if (op.oneofKind === "revoke") {
       const { member, role, nonce, tips, after } = op.revoke;
       if (equalBytes(member, at.author) || !history.isSoundCut(at, tips)) return;
@@ -213,6 +222,7 @@ export class NaiveRoles {
         role,
         tips,
         seen: namesIn(after),
+        isClosing: this.#hasTickets && op.revoke.isClosing === true,
       });
     } else if (op.oneofKind === "stepDown") {
       const { member, role, nonce } = op.stepDown;
@@ -238,9 +248,26 @@ export class NaiveRoles {
       const { role, after, consent } = op.admit;
       const member = bytesKey(op.admit.member);
       const highest = this.#highest.get(by) ?? Role.UNSPECIFIED;
-      const person = role <= highest ? this.#personIn(op.admit, { by, highest }) : undefined;
+      const isUse =
+        this.admissions.some((each) => each.isTicket === true && each.member === by) &&
+        verifyUse(op.admit, { genesisHash: history.genesis.hash, ticket: at.author, id: at.id });
+      // The key that uses a ticket founds its person itself.
+      const person =
+        role <= highest ? this.#personIn(op.admit, { by: isUse ? member : by, highest }) : undefined;
       const kind = person === undefined ? KeyKind.UNSPECIFIED : consent!.kind;
-      this.admissions.push({ at, id, by, member, person, kind, role, lifted: namesIn(after) });
+      const isTicket = this.#hasTickets && kind === KeyKind.INVITE && Boolean(op.admit.uses);
+      this.admissions.push({
+        at,
+        id,
+        by,
+        member,
+        person,
+        kind,
+        role,
+        isTicket,
+        isUse,
+        lifted: namesIn(after),
+      });
       if (role > highest || (person === undefined && highest < Role.ADMIN)) return;
       this.#pairs.add(member + (person ?? member));
       this.#highest.set(member, Math.max(role, this.#highest.get(member) ?? role));
@@ -286,7 +313,7 @@ export class NaiveRoles {
   #grantUnder(admission: Admission, role: Role): Grant | false {
     const known = listIn(this.#grantsAt, admission);
     if (known[role] !== undefined) return known[role];
-    const { at, id, by, member, person, kind, invites } = admission;
+    const { at, id, by, member, person, kind, invites, isTicket, isUse = false } = admission;
     const isAdmin = role >= Role.ADMIN;
     const fits = (own: Grant): boolean => {
       if (invites !== undefined)
@@ -294,8 +321,10 @@ export class NaiveRoles {
       if (own.kind === KeyKind.INVITE) return own.person === person && kind !== KeyKind.INVITE;
       return own.person === person || (isAdmin && admission.role <= role);
     };
-    const isAllowed = this.grantsOf(by, role, id).some(
-      (grant) => fits(grant) && this.#holds({ grant, role }, at),
+    const isAllowed = this.grantsOf(by, role, id).some((grant) =>
+      grant.isTicket === true
+        ? isUse && this.#keeps({ grant, role }, at)
+        : fits(grant) && this.#holds({ grant, role }, at),
     );
     const lifted = isAdmin ? admission.lifted : [];
     return (known[role] = isAllowed && {
@@ -303,10 +332,17 @@ export class NaiveRoles {
       by,
       member,
       kind,
+      isTicket,
       lifted,
       person: person ?? member,
       role: Math.min(admission.role, role),
     });
+  }
+
+  /** The closings of a ticket keep the uses that they name, and add up. */
+  #keeps(ticket: Office, { id }: Intention): boolean {
+    const closings = this.#endingsOf(ticket);
+    return closings.length === 0 || closings.some(({ tips }) => tips.some((tip) => equalBytes(tip, id)));
   }
 
   /** Only devices have a role in a child. */
@@ -327,7 +363,11 @@ export class NaiveRoles {
     const known = listIn(this.#endingsAt, grant);
     if (known[role] !== undefined) return known[role];
     const all = this.#endings.filter(
-      (each) => each.member === grant.member && each.role < role && !grant.lifted.includes(each.name),
+      (each) =>
+        each.member === grant.member &&
+        each.role < role &&
+        !grant.lifted.includes(each.name) &&
+        (each.isClosing === true) === (grant.isTicket === true),
     );
     const found = all.filter((each) => !isRevocation(each));
     const revocations = all

@@ -57,7 +57,7 @@ export function checkUnauthorised(world: World): void {
       const roles = naiveRoles(root, rootSeen.systemOps);
       if (root === store) checkMembers(machine, store, roles);
       const rolesEver = naiveRolesEver(world, root);
-      const least = world.hasPeople && root === store ? Role.READER : Role.WRITER;
+      const least = root === store ? Role.READER : Role.WRITER;
       checkAuthors(machine, store, { roles: rolesEver, least });
       checkState(machine, store, { seen, roles, rolesEver });
     }

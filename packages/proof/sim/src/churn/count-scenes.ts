@@ -11,24 +11,27 @@ const MONTH_MS = 30 * DAY_MS;
 export function countScenes(trace: Trace, members: NaiveRoles, copies: readonly Store[]): void {
   const { history } = members.rootCuts;
   const revocations = history.ops("revoke");
-  const redeemed = history.ops("admit").filter(({ admit }) => admit.secretHash.length > 0);
+  const admissions = history.ops("admit");
+  const uses = admissions.filter(({ admit }) => admit.useSignature !== undefined);
+  const usedTickets = admissions.filter(({ admit }) =>
+    uses.some(({ at }) => equalBytes(at.author, admit.member)),
+  );
   const scenes = {
     "mutual revocation": revocations.some((a) =>
       revocations.some(
         (b) => equalBytes(a.at.author, b.revoke.member) && equalBytes(b.at.author, a.revoke.member),
       ),
     ),
-    "removal while inviting": redeemed.some(
+    "removal while inviting": usedTickets.some(
       ({ at }) =>
         revocations.some(({ revoke }) => equalBytes(revoke.member, at.author)) && !members.isByAdmin(at),
     ),
-    "shared token": Map.groupBy(redeemed, ({ admit }) => bytesKey(admit.secretHash))
+    "shared token": Map.groupBy(uses, ({ at }) => bytesKey(at.author))
       .values()
-      .some((uses) => new Set(uses.map(({ admit }) => bytesKey(admit.member))).size > 1),
+      .some((ofOne) => new Set(ofOne.map(({ admit }) => bytesKey(admit.member))).size > 1),
     "late revocation": copies.some(({ log }) =>
       revocations.some(({ at }) => (log.get(at.id)?.wallMs ?? 0) - hlcToMs(at.timestamp) >= MONTH_MS),
     ),
-    "admission by a writer": history.ops("redeem").length > 0,
     "last owners leave": members.refused.length > 0,
   };
   for (const [name, hasOccurred] of Object.entries(scenes)) if (hasOccurred) trace.count(`scene ${name}`);

@@ -122,7 +122,6 @@ function admissionByWriter(stage: Stage): Action[] {
   const { random, atMs, honestCount } = stage;
   const newcomer = honestCount - 1;
   return [
-    { atMs, kind: "upgrade", machine: 0, store: 0 },
     role(atMs + 100, { by: 0, member: 1, role: WRITER }),
     {
       atMs: atMs + 300,

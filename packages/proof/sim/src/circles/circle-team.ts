@@ -3,7 +3,6 @@ import type { LatticeClient } from "@lattice/api";
 import type { LatticeError, PubKey } from "@lattice/model";
 import type { rowsV1 } from "@lattice/rows";
 import { circleIdOf } from "@lattice/store/internal/circles";
-import { TICKET_LEVEL } from "@lattice/systemstore";
 import { createChild } from "../life/commands/data.ts";
 import type { KnownStore } from "../life/data-model.ts";
 import { drawPhrases, found } from "../life/founding.ts";
@@ -48,7 +47,7 @@ export class CircleTeam extends Team {
       hasRows: true,
       hasWindows: true,
       isEncrypted: true,
-      people: { phrases, upgradesFirst: true, level: TICKET_LEVEL },
+      people: { phrases },
       actions: [],
       untilMs: 0,
     };

@@ -10,6 +10,7 @@
  *  4. No forged or replayed value shows, and no value is stored or sent in plain text (checks/replies.ts).
  */
 import { cacheSignatureVerdicts, toHex } from "@lattice/model";
+import { importLateCode } from "@lattice/model/internal/waiting";
 import { calm } from "../life/commands/mishaps.ts";
 import { assertNoWarnings } from "../life/simulate-life.ts";
 import { storeOn } from "../life/step.ts";
@@ -34,6 +35,7 @@ export async function simulateCircles(
   plan: CirclesPlan,
   { keepsTimeline = false } = {},
 ): Promise<LifeOutcome> {
+  await importLateCode();
   const team = new CircleTeam(plan, { keepsTimeline });
   const fail = (error: unknown): void => team.fail(error);
   const stopWatching = watchForBugs(fail);

@@ -455,8 +455,9 @@ export class ClusterWorld {
       const { store } = answers[at]!;
       if (store !== undefined) this.storeClients.applied(store);
       if (store !== undefined || isLeaseRequest(request)) continue;
-      if (versionRaisedBy(request) === undefined) this.clients.applied(request, answers[at]!);
-      else this.#raised();
+      const version = versionRaisedBy(request);
+      if (version === undefined) this.clients.applied(request, answers[at]!);
+      else if (version > SUPPORTED_VERSIONS.earlier) this.#raised();
     }
   }
 

@@ -28,6 +28,7 @@ import {
 import { MemoryStorage, type Table, type TableReader } from "@lattice/storage";
 import { applyToStore, isStoreRequest, type StoreAnswer } from "./chain-store.ts";
 import { applyLeaseRequest, isLeaseRequest } from "./lease-requests.ts";
+import { SUPPORTED_VERSIONS } from "./releases.ts";
 
 const META_TABLE = "meta";
 const TABLES = [...MVCC_TABLES, ...STORE_TABLES, META_TABLE];
@@ -117,6 +118,7 @@ export class KeyMachine implements StateMachine<KeyAnswer> {
     return {
       inForce: readVersion(this.#disk.storage.table(META_TABLE)),
       supported: this.#supportedVersion,
+      base: SUPPORTED_VERSIONS.earlier,
       raise: (version) => [Uint8Array.of(RAISE, version)],
       raisedBy: versionRaisedBy,
     };

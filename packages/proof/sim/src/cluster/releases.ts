@@ -1,16 +1,12 @@
 /**
- * Decides which release each server runs. Half of the clusters begin with an earlier release, from before
- * cluster versions. Their servers are upgraded one by one while faults happen, and some are downgraded for a
- * while.
+ * Decides which release each server runs. Half of the clusters begin with an earlier release, which lacks the latest
+ * cluster version. Their servers are upgraded one by one while faults happen, and some go back for a while.
  */
 import type { Prng } from "../prng.ts";
 
-/** The earlier release supports only cluster version 1 and cannot report its version. */
 export type Release = "earlier" | "current";
 
-export const SUPPORTED_VERSIONS: Readonly<Record<Release, number>> = { earlier: 1, current: 4 };
-/** The calls that the earlier release does not have. */
-export const LATER_METHODS: readonly string[] = ["raft.version", "raft.timelines"];
+export const SUPPORTED_VERSIONS: Readonly<Record<Release, number>> = { earlier: 4, current: 5 };
 
 export interface ReleaseChange {
   readonly atMs: number;

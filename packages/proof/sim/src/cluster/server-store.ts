@@ -51,7 +51,6 @@ export class ServerStore {
         readBarrier: () => node.readBarrier().catch(throwEtcdError),
         atLeader: (store, method, message) => commandAtLeader(this.#leaderCalls, { store, method, message }),
         isLeader: () => this.#leader === node.id,
-        clusterVersion: () => machine.versions.inForce,
         requireSchema: () => {},
       },
     ));

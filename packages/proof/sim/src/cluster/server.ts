@@ -32,7 +32,7 @@ import type { Scheduler } from "../scheduler.ts";
 import { Violation } from "../violation.ts";
 import { CREATE_STORE } from "./chain-store.ts";
 import { KeyMachine, MachineDisk, type KeyAnswer, type Stepping } from "./key-machine.ts";
-import { LATER_METHODS, SUPPORTED_VERSIONS, type Release } from "./releases.ts";
+import { SUPPORTED_VERSIONS, type Release } from "./releases.ts";
 import { RottingFiles } from "./rotting-files.ts";
 import { ClockRate, Process, ServerClock } from "./server-clock.ts";
 import { ServerLeases } from "./server-leases.ts";
@@ -170,9 +170,7 @@ export class Server {
     const process = new Process(scheduler);
     this.#process = process;
     this.#hasBeenCurrent ||= this.#release === "current";
-    const isEarlier = this.#release === "earlier";
-    const lacks = isEarlier ? LATER_METHODS : undefined;
-    const timelineFile = isEarlier ? undefined : this.timelineFile;
+    const { timelineFile } = this;
     const clock = new ServerClock({ scheduler, process, rate: this.rate, label: `timer ${this.id}` });
     let leases: ServerLeases | undefined;
     let store: ServerStore | undefined;
@@ -194,7 +192,7 @@ export class Server {
         clock,
         random: () => this.#random.unit(),
         openLog: async () => this.#openLog(),
-        connect: async (events) => peers.join({ cluster: CLUSTER, id: this.id, events, lacks }),
+        connect: async (events) => peers.join({ cluster: CLUSTER, id: this.id, events }),
         ...(this.#isFirst && { bootstrap: { membership: first, requests: [CREATE_STORE] } }),
         timelineFile,
         isReplacement: this.isReplacement,

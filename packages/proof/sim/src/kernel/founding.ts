@@ -3,14 +3,13 @@ import { createGenesis } from "@lattice/kernel";
 import { RootCipher } from "@lattice/keyring";
 import { kvstore } from "@lattice/kvstore";
 import { HybridClock, sha256 } from "@lattice/model";
-import { foundWithPhrase } from "@lattice/node/internal/people";
-import { PEOPLE_LEVEL } from "@lattice/systemstore";
 import { Prng } from "../prng.ts";
 import { Cast } from "./cast.ts";
 import { addRecoveryKey, admit, newcomerOf, phraseOf } from "./deeds/joining.ts";
 import { WINDOW_MS, type KernelPlan } from "./kernel-plan.ts";
 import { isDevice, newKey, type Key } from "./key.ts";
 import { recipientFor } from "./keyrings.ts";
+import { foundAtLevel3 } from "./level-3.ts";
 import { Site } from "./site.ts";
 
 const SITE_NAMES = ["north", "south", "west", "east"];
@@ -53,9 +52,8 @@ async function found(cast: Cast): Promise<void> {
   const newcomer = {
     ...newcomerOf(random, device),
     phraseKey: phraseOf("phrase1").keys.publicKey,
-    level: PEOPLE_LEVEL,
   };
-  const founding = plan.team.hasPeople ? foundWithPhrase(wanted, newcomer) : undefined;
+  const founding = plan.team.hasPeople ? foundAtLevel3(wanted, newcomer) : undefined;
   setGeneses(cast, founding?.genesis ?? createGenesis({ ...wanted, signer: device.signer }), device);
   const site = new Site(cast, { name: "all", device });
   cast.sites.push(site);

@@ -6,7 +6,6 @@ import {
   type ChildCutsOptions,
   type RoleChangesOptions,
 } from "@lattice/node/internal/people";
-import { PEOPLE_LEVEL, REVOCATION_LEVEL } from "@lattice/systemstore";
 import { checkpointsAt } from "./archives.ts";
 import type { Turn } from "./cast.ts";
 import { namesOf, type Key } from "./key.ts";
@@ -30,13 +29,7 @@ export async function withServices<T>(
   // Only admins write to the child here.
   const isOpen = holdsChild && (!root.roster.can(root.author, "admin") || (await site.seat(user)));
   const children = isOpen ? [site.child] : [];
-  const fenceOf = (): number => (root.system.hasPeople() ? PEOPLE_LEVEL : REVOCATION_LEVEL);
-  const raiseLevel = async (store: Store, level: number): Promise<void> => {
-    if (store.system.levelNow() < level) await store.raise({ level });
-  };
-  const raiseFence = (): Promise<unknown> =>
-    Promise.allSettled([root, ...children].map((store) => raiseLevel(store, fenceOf())));
-  // These stand in for the rest of a node that is in sync and has no peers with older software.
+  // These stand in for the rest of a node that is in sync.
   const ports: unknown = {
     clock: cast.clock,
     random,
@@ -44,7 +37,8 @@ export async function withServices<T>(
       openRootOf: () => root,
       rootOf: () => ({ store: root }),
       below: () => children,
-      entryOf: () => undefined,
+      entryOf: (store: Store) => ({ store, row: { type: store.type } }),
+      parentOf: () => undefined,
       byGenesis: () => undefined,
       nameOf: () => "",
       pathOf: () => "",
@@ -73,7 +67,6 @@ export async function withServices<T>(
       keepersOf: () => [],
     },
     receipts: { of: () => undefined },
-    upgrades: { fenceOf, raiseFence, raiseLevel, plan: () => ({ members: [] }) },
   };
   const childCuts = new ChildCuts(ports as ChildCutsOptions);
   const roles = new RoleChanges({ ...(ports as RoleChangesOptions), childCuts });
@@ -83,6 +76,6 @@ export async function withServices<T>(
   } finally {
     const added = site.noteWrites();
     if (isBlind) cast.chronicle.blindCuts.push(...added.filter(({ op }) => op?.oneofKind === "cut"));
-    if (added.length > 0) cast.tell(user, `writes the fence or cuts: ${namesOf(added)}`);
+    if (added.length > 0) cast.tell(user, `writes cuts: ${namesOf(added)}`);
   }
 }

@@ -4,7 +4,7 @@ import type { Device, Row } from "../year/model.ts";
 /** An answer of the product that was not true. A run notes it and goes on, so that one fault cannot hide another. */
 export interface Breach {
   /** The number of the law in laws.ts. */
-  readonly law: 1 | 2 | 3;
+  readonly law: 1 | 2 | 3 | 4;
   /** The call that gave the answer, such as `signOut`. */
   readonly operation: string;
   /** A few words without names, which are the same wherever this fault shows. */

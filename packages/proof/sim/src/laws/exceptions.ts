@@ -26,6 +26,11 @@ export const EXCEPTIONS: Readonly<Record<string, Exception>> = {
       (cell.device === "recovered" || cell.device === "behind" || cell.operation === "recover") &&
       row?.isByFormerWriter === true,
   },
+  "a write that a removal or a lower role could not see": {
+    docs: "docs/use/somebody-leaves.md",
+    example: "remove,owner,only,up,right,app,heedless",
+    matches: ({ law, row }) => law === 4 && row?.isOvertaken === true,
+  },
 };
 
 /** Returns the name of the exception. */

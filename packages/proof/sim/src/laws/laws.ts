@@ -1,13 +1,15 @@
 /**
- * The three laws for every answer about people and accounts. The worlds `table` and `year` both apply them.
+ * The four laws for every answer about people and accounts. The worlds `table` and `year` both apply them.
  *
  *  1. A refusal changes nothing. A call that breaks off half way says what it has done, and can be repeated.
  *  2. A success is real: after a sync, other people see it. "Saved" and "confirmed" survive the loss of all the
  *     person's devices.
  *  3. The stated cause is true, and its advice works.
+ *  4. A user who passes no option and ignores every warning loses nothing.
  *
  * The checks here only look at nodes and disks, so they change nothing in a run. The rest of laws 2 and 3 needs people
- * who act: `pursue` follows advice, and year/checks.ts reads what other people see.
+ * who act: `pursue` follows advice, and year/checks.ts reads what other people see. Law 4 needs people
+ * who are heedless, and is in losses.ts.
  */
 import type { Problem } from "@lattice/app";
 import type { Store } from "@lattice/kernel";

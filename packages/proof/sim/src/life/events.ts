@@ -33,7 +33,7 @@ const SIGNS: Readonly<Record<string, string | ((team: Team) => boolean)>> = {
 const COMMANDS =
   `put delete restore read createChild keepChildren dropFiles force leave archive destroy export copy join wait status
   verify doctor prune archiveFor removeDevice removeStolen withPhrase handOver waitForPerson
-  keepWrites goBack coverUp dismissKeeper upgradeTables putOwnRow forgeRow`.split(/\s+/);
+  keepWrites goBack coverUp dismissKeeper putOwnRow forgeRow`.split(/\s+/);
 
 const NEEDS_PEOPLE = ["keeper", "role change", "second device", "recovery", "thief", "leaked invite"];
 const NEEDS_KEEPER = ["dishonest keeper", "restored keeper", "damaged keeper", "full quota"];
@@ -54,11 +54,7 @@ export const LIFE_EVENTS: Events = {
 export const INVITE_EVENTS: Events = {
   names: [],
   singles: [
-    ...["open", "used", "expired", "revoked"].flatMap((state) => [
-      `abused ${state} tickets`,
-      `abused ${state} older invites`,
-    ]),
-    "abused invites from before the upgrade",
+    ...["open", "used", "expired", "revoked"].map((state) => `abused ${state} tickets`),
     ...["useInvite", "withdrawInvite", "expel", "replacePhrase"].map((name) => `done ${name}`),
   ],
 };

@@ -15,7 +15,7 @@ export async function drawPhrases(team: Team, { people }: LifePlan): Promise<voi
 }
 
 /** The first person creates the store, and the others join it. Returns their invites. */
-export async function found(team: Team, { roles, people }: LifePlan): Promise<string[]> {
+export async function found(team: Team, { roles }: LifePlan): Promise<string[]> {
   const [owner, ...others] = team.people as [Person, ...Person[]];
   for (const person of team.people) {
     await person.start();
@@ -31,8 +31,6 @@ export async function found(team: Team, { roles, people }: LifePlan): Promise<st
   const root = { id: id as StoreId, path: "team", parent: undefined };
   team.dataModel.stores.push(root);
   if (team.keeper !== undefined) await mendKeeper(team);
-  if (people?.upgradesFirst === true)
-    await owner.client!.store.upgrade({ ...about(root), level: team.firstLevel });
   const tokens: string[] = [];
   for (const [at, { client }] of others.entries()) {
     const { token } = await owner.client!.store.invite({ ...about(root), role: roles[at]! });

@@ -55,7 +55,6 @@ const PEOPLE_WEIGHTS = {
   handOver: 1,
   revoke: 1,
   readmit: 1,
-  upgrade: 1,
   waitForPerson: 4,
   setClock: 1,
   put: 4,
@@ -81,22 +80,13 @@ const INVITE_STORIES: readonly (readonly InviteKind[])[] = [
   ["invite", "withdrawInvite", "abuseInvite", "useInvite"],
   ["invite", "useInvite", "withdrawInvite", "abuseInvite"],
   ["invite", "days", "abuseInvite", "useInvite"],
-  ["invite", "upgradeToTickets", "abuseInvite", "useInvite"],
-  ["invite", "useInvite", "upgradeToTickets", "abuseInvite"],
-  ["upgradeToTickets", "replacePhrase"],
+  ["replacePhrase"],
 ];
-type InviteKind =
-  | "invite"
-  | "useInvite"
-  | "withdrawInvite"
-  | "abuseInvite"
-  | "replacePhrase"
-  | "upgradeToTickets"
-  | "days";
+type InviteKind = "invite" | "useInvite" | "withdrawInvite" | "abuseInvite" | "replacePhrase" | "days";
 const STORY_CHANCE = 0.4;
 
 /** Plans with rows get this story, whose commands all mean one store. */
-const RULES_STORY = ["putOwnRow", "upgradeTables", "putOwnRow", "putOwnRow", "forgeRow", "forgeRow"] as const;
+const RULES_STORY = ["putOwnRow", "putOwnRow", "putOwnRow", "forgeRow", "forgeRow"] as const;
 
 /** What else happens in a short plan that is only about invites. */
 const BESIDE_INVITES: readonly CommandKind[] = [
@@ -176,8 +166,6 @@ export interface LifePlan {
   readonly roles: readonly string[];
   /** Whether the stores have rows instead of keys. */
   readonly hasRows?: boolean;
-  /** The schema with which stores of rows begin. Default: the newest. */
-  readonly firstSchema?: number;
   /** Whether most child stores have a window. */
   readonly hasWindows?: boolean;
   /** Whether the stores are encrypted, and have a keeper. */
@@ -188,12 +176,8 @@ export interface LifePlan {
   readonly hasLiar?: boolean;
   /** Set if users have phrases and several devices. */
   readonly people?: {
-    /** Who makes a phrase first, beginning with the owner. With hers, the store has people from the start. */
+    /** Who makes a phrase first, beginning with the owner. */
     readonly phrases: readonly boolean[];
-    /** Otherwise, whether she upgrades it before the others join. */
-    readonly upgradesFirst: boolean;
-    /** The level that it gets then. Default: 3. */
-    readonly level?: number;
   };
   readonly actions: readonly Command[];
   readonly untilMs: number;
@@ -229,10 +213,8 @@ export function makeLifePlan(seed: string, forced: Pick<LifePlan, "hasRows" | "i
 }
 
 function withInvites(random: Prng, plan: LifePlan): LifePlan {
-  if (plan.people === undefined) return plan;
-  const people = { ...plan.people, level: random.pick([3, 4, 4]) };
-  if (!random.chance(STORY_CHANCE)) return { ...plan, people };
-  return { ...plan, people, actions: withStory(random, plan.actions, OPENING.length + 1) };
+  if (plan.people === undefined || !random.chance(STORY_CHANCE)) return plan;
+  return { ...plan, actions: withStory(random, plan.actions, OPENING.length + 1) };
 }
 
 function withRules(random: Prng, plan: LifePlan): LifePlan {
@@ -243,7 +225,7 @@ function withRules(random: Prng, plan: LifePlan): LifePlan {
     actions.splice(at, 0, { ...drawCommand(random, kind, at), store });
     at += random.between(1, 3);
   }
-  return { ...plan, firstSchema: random.pick([1, 2]), actions: inOrder(actions) };
+  return { ...plan, actions: inOrder(actions) };
 }
 
 /** A small team whose life is short, and all about invites. */
@@ -251,7 +233,7 @@ export function makeInvitePlan(seed: string): LifePlan {
   const random = new Prng(BigInt(`0x${seed}`)).fork("invites");
   const roles = Array.from({ length: random.between(1, 2) }, () => random.pick(["writer", "admin"]));
   const phrases = [...roles, "owner"].map(() => random.chance(0.5));
-  const people = { phrases, upgradesFirst: true, level: random.pick([3, 4]) };
+  const people = { phrases };
   const isEncrypted = random.chance(0.3);
   const kinds = [...BESIDE_INVITES, ...(isEncrypted ? BESIDE_KEEPER : [])];
   let actions = Array.from({ length: random.between(0, 5) }, (_, at) =>
@@ -282,10 +264,7 @@ function drawFeatures(random: Prng, forced: Pick<LifePlan, "hasRows" | "isEncryp
   const isApp = random.chance(APP_CHANCE);
   const has = (chance: number): boolean => random.chance(chance) || isApp;
   const drawn = { hasRows: has(0.25), hasWindows: has(0.5), isEncrypted: has(0.35), ...forced };
-  const people = {
-    phrases: [...roles, "owner"].map(() => random.chance(0.7)),
-    upgradesFirst: random.chance(0.5),
-  };
+  const people = { phrases: [...roles, "owner"].map(() => random.chance(0.7)) };
   const hasPeople = has(0.4) || drawn.isEncrypted;
   return { roles, ...drawn, hasLiar: roles.length > 1 && random.chance(0.55), ...(hasPeople && { people }) };
 }
@@ -314,7 +293,7 @@ function drawKinds(random: Prng, { hasWindows, people, isEncrypted, hasLiar }: F
     }
   }
   const devices: CommandKind[] = people === undefined ? [] : ["addDevice", "addDevice"];
-  return [...OPENING, ...(people?.phrases[0] === false ? ["upgrade" as const] : []), ...devices, ...kinds];
+  return [...OPENING, ...devices, ...kinds];
 }
 
 function drawCommand(random: Prng, kind: CommandKind, at: number): Command {

@@ -34,20 +34,10 @@ export class Person implements Holder {
   /** The stores that the node had when it last ran. */
   #lastRows: readonly StoreRow[] = [];
 
-  readonly #firstLevel: number;
-
-  constructor({
-    firstLevel,
-    firstSchema = rows.schema,
-    ...options
-  }: Pick<MachineOptions, "name" | "scheduler" | "network" | "random"> & {
-    firstLevel: number;
-    firstSchema: number | undefined;
-  }) {
-    this.#firstLevel = firstLevel;
+  constructor(options: Pick<MachineOptions, "name" | "scheduler" | "network" | "random">) {
     this.name = options.name;
     this.user = { name: options.name, phrase: undefined, devices: [this] };
-    const types = [kvstore, { ...rows, firstSchema }];
+    const types = [kvstore, rows];
     this.machine = new Machine({
       ...options,
       types,
@@ -64,10 +54,10 @@ export class Person implements Holder {
     this.blobs = new SimBlobs(this.machine.disk);
   }
 
-  async start({ isPage = false } = {}): Promise<void> {
+  async start({ isPage = false, syncsBriefly = false } = {}): Promise<void> {
     const node = await this.machine.start((usual) => {
       if (isPage) this.machine.transport!.isPage = true;
-      return { ...usual, firstLevel: this.#firstLevel };
+      return { ...usual, syncsBriefly };
     });
     if (node === undefined) return;
     this.death = Promise.withResolvers();

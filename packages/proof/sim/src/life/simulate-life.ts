@@ -15,6 +15,7 @@
  * 10. Feeds and unread rows agree with sets of ids (life-news.ts).
  */
 import { cacheSignatureVerdicts } from "@lattice/model";
+import { importLateCode } from "@lattice/model/internal/waiting";
 import { settled } from "../scheduler.ts";
 import { Violation } from "../violation.ts";
 import { isClosedStore } from "./commands/backups.ts";
@@ -42,6 +43,7 @@ import { watchForBugs } from "../watch-for-bugs.ts";
 const REPAIRS_MAX = 2;
 
 export async function simulateLife(plan: LifePlan, { keepsTimeline = false } = {}): Promise<LifeOutcome> {
+  await importLateCode();
   const team = new Team(plan, { keepsTimeline });
   const news = plan.hasNews === true ? new LifeNews(team) : undefined;
   const fail = (error: unknown): void => team.fail(error);

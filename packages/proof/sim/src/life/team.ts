@@ -2,7 +2,6 @@
 import type { LatticeClient } from "@lattice/api";
 import { equalBytes, LatticeError, type IntentionId } from "@lattice/model";
 import { MINUTE_MS } from "@lattice/model/internal/time-units";
-import { PEOPLE_LEVEL } from "@lattice/systemstore";
 import type { Arena, Victim } from "../byzantine/arena.ts";
 import { watchDials } from "../checks/dial-watch.ts";
 import { SimNetwork } from "../network/sim-network.ts";
@@ -56,13 +55,10 @@ export class Team implements Arena {
   readonly liar: Person | undefined;
   /** They run beside the commands. */
   readonly attacks: Promise<void>[] = [];
-  readonly mayPromote = true;
   /** Devices that were wiped or lost for good. The store may still list them. */
   readonly discarded: Person[] = [];
   /** Whether users have phrases and several devices. */
   readonly hasPeople: boolean;
-  /** The level at which the root gets its people. */
-  readonly firstLevel: number;
   readonly invites: KnownInvite[] = [];
   /** Promotions and readmissions. They are undone if a revocation cuts them. */
   readonly grants: MemberChange[] = [];
@@ -74,7 +70,6 @@ export class Team implements Arena {
   /** Whether its stores have rows instead of keys. */
   readonly hasRows: boolean;
   /** That of its new stores of rows. */
-  readonly firstSchema: number | undefined;
   readonly forgeries: { readonly cell: Pick<Item, "store" | "key" | "row">; readonly by: Person }[] = [];
   /** Whether most of its child stores have a window. */
   readonly hasWindows: boolean;
@@ -103,8 +98,6 @@ export class Team implements Arena {
 
   constructor(plan: LifePlan, options: { keepsTimeline: boolean }) {
     this.trace = new Trace(options);
-    this.firstLevel = plan.people?.level ?? PEOPLE_LEVEL;
-    this.firstSchema = plan.firstSchema;
     this.random = new Prng(BigInt(`0x${plan.seed}`));
     const { queue: scheduler, trace } = this;
     const onDial = watchDials(scheduler, (violation) => this.fail(violation));
@@ -285,8 +278,6 @@ export class Team implements Arena {
       name,
       scheduler,
       network,
-      firstLevel: this.firstLevel,
-      firstSchema: this.firstSchema,
       random: this.random.fork(name),
     });
     person.machine.clockError.skippedMs = this.#skippedMs;

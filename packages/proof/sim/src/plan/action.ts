@@ -20,13 +20,8 @@ export type Deed =
     }
   | { readonly kind: "join"; readonly machine: number; readonly store: number; readonly role: number }
   | { readonly kind: "sync"; readonly machine: number; readonly store: number }
-  /** An admin raises the version that all members' software must support. Without `bringsPeople`, only to level 1. */
-  | {
-      readonly kind: "upgrade";
-      readonly machine: number;
-      readonly store: number;
-      readonly bringsPeople?: boolean;
-    }
+  /** An admin raises the schema of the store's type. */
+  | { readonly kind: "upgrade"; readonly machine: number; readonly store: number }
   | { readonly kind: "verify"; readonly machine: number; readonly store: number };
 
 export type MachineFault =
@@ -140,9 +135,4 @@ export const CHANGE_KINDS: ReadonlySet<string> = new Set([
 
 export function hasChurn({ actions }: Plan): boolean {
   return actions.some((action) => CHANGE_KINDS.has(action.kind) || "accomplice" in action);
-}
-
-/** Whether a store may reach the level at which invites are keys, and readers write to the root. */
-export function hasPeople({ actions }: Plan): boolean {
-  return actions.some((action) => action.kind === "upgrade" && action.bringsPeople === true);
 }

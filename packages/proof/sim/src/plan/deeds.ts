@@ -1,9 +1,8 @@
 /** Performs what users do: write, create, invite and join, sync, verify. */
 import { equalBytes, LatticeError } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { assertAdmin, blockError } from "@lattice/kernel/internal";
 import { shortForm } from "@lattice/model/internal/short-form";
-import { REVOCATION_LEVEL, Role } from "@lattice/systemstore";
+import { Role } from "@lattice/systemstore";
 import type { Machine } from "../machine.ts";
 import { Prng } from "../prng.ts";
 import type { World } from "../world.ts";
@@ -35,27 +34,14 @@ async function doDeed(world: World, machine: Machine, deed: Deed): Promise<void>
     return;
   }
   if (deed.kind === "upgrade") {
-    await (deed.bringsPeople === true ? node.upgrade(store) : upgradeWithoutPeople(store));
+    await node.upgrade(store);
     const schema = store.system.schemaNow();
-    const level = store.system.levelNow();
-    return world.tell(machine, `upgrades store ${deed.store} to schema ${schema}, level ${level}`);
+    return world.tell(machine, `upgrades store ${deed.store} to schema ${schema}`);
   }
   const { problems } = await node.verify(store);
   if (problems.length > 0 && !machine.hadDiskFault) {
     throw new LatticeError("internal", `verify found problems: ${problems.join("; ")}`);
   }
-}
-
-/** The children follow at the node's next tick. */
-async function upgradeWithoutPeople(store: Store): Promise<void> {
-  const { system, type, gate } = store;
-  assertAdmin(store, "upgrade the store");
-  const block = gate.find("needs-update");
-  if (block !== undefined) throw blockError(block);
-  await store.raise({
-    ...(system.schemaNow() < type.schema && { schema: type.schema }),
-    ...(system.levelNow() < REVOCATION_LEVEL && { level: REVOCATION_LEVEL }),
-  });
 }
 
 async function write(

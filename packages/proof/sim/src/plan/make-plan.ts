@@ -7,7 +7,6 @@ import { Prng } from "../prng.ts";
 import { ATTACKS } from "../byzantine/attack.ts";
 import { drawChurn } from "../churn/draw-churn.ts";
 import {
-  hasChurn,
   inOrder,
   type Action,
   type Attack,
@@ -27,7 +26,6 @@ export interface PlanOptions {
 
 /** During this time the machines join one after another. */
 const SETUP_MS = 20_000;
-const PEOPLE_CHANCE = 0.3;
 const READER = 1;
 const WRITER = 2;
 const ADMIN = 3;
@@ -65,7 +63,7 @@ export function makePlan({ seed, workloadCount, machineCount: wanted }: PlanOpti
   actions.push(
     ...drawChurn({ ...draw, ...period, actions, random: new Prng(BigInt(`0x${seed}`)).fork("churn") }),
   );
-  const plan = {
+  return {
     seed,
     machineCount,
     liarCount,
@@ -74,25 +72,6 @@ export function makePlan({ seed, workloadCount, machineCount: wanted }: PlanOpti
     weather: random.chance(0.5) ? GOOD_CONDITIONS : anyConditions(random),
     actions: inOrder(actions),
   };
-  return withPeople(plan, new Prng(BigInt(`0x${seed}`)).fork("people"));
-}
-
-/**
- * Some stores reach level 3 while the machines join. Plans with churn stay below it, because their second implementation of the
- * members knows no people.
- */
-function withPeople(plan: Plan, random: Prng): Plan {
-  if (hasChurn(plan) || !random.chance(PEOPLE_CHANCE)) return plan;
-  const early: Action = {
-    atMs: Math.floor(random.spread(200, SETUP_MS)),
-    kind: "upgrade",
-    machine: 0,
-    store: 0,
-  };
-  const actions = inOrder([...plan.actions, early]).map((action) =>
-    action.kind === "upgrade" ? { ...action, bringsPeople: true } : action,
-  );
-  return { ...plan, actions };
 }
 
 /** Draws at most `countMax` faults of machines, and as many of the network. */

@@ -18,10 +18,15 @@ export type Situation = { readonly [Name in keyof typeof SITUATIONS]: (typeof SI
 
 export interface Cell extends Situation {
   readonly operation: string;
+  /** The person passes no option, gives up at a refusal, and ignores every warning. */
+  readonly isHeedless: boolean;
 }
 
-export function valuesOf({ operation, person, device, keeper, secret, edge }: Cell): string[] {
-  return [operation, person, device, keeper, secret, edge];
+/** The last value in the name of a heedless person's cell. */
+export const HEEDLESS = "heedless";
+
+export function valuesOf({ operation, person, device, keeper, secret, edge, isHeedless }: Cell): string[] {
+  return [operation, person, device, keeper, secret, edge, ...(isHeedless ? [HEEDLESS] : [])];
 }
 
 /** Such as `signOut,writer,only,down,right,app`. */

@@ -1,7 +1,16 @@
 /** Lists the cells of the table, and chooses the few that CI runs. */
 import { LatticeError } from "@lattice/model";
 import { Prng } from "../prng.ts";
-import { hasNewPhrase, hasPasskey, isOut, nameOf, SITUATIONS, valuesOf, type Cell } from "./cell.ts";
+import {
+  hasNewPhrase,
+  hasPasskey,
+  HEEDLESS,
+  isOut,
+  nameOf,
+  SITUATIONS,
+  valuesOf,
+  type Cell,
+} from "./cell.ts";
 import { OPERATIONS } from "./operations/all-operations.ts";
 import { ON_CIRCLES } from "./operations/on-circles.ts";
 
@@ -45,6 +54,28 @@ const OF_CIRCLES: readonly string[] = [
   "unlockCircles,owner,secondOff,up,wrong,command",
 ];
 
+/** CI runs these cells of the fourth law. Each operation ends a run, a copy, a key or a role. */
+const OF_HEEDLESS_PEOPLE: readonly string[] = [
+  "runJob,writer,only,up,right,app,heedless",
+  "runJob,owner,only,none,right,command,heedless",
+  "runJob,writer,only,down,right,app,heedless",
+  "signOut,writer,only,up,right,app,heedless",
+  "signOut,owner,secondRuns,down,right,app,heedless",
+  "signOut,writer,only,restored,right,app,heedless",
+  "leave,writer,only,up,right,app,heedless",
+  "leave,writer,only,down,right,command,heedless",
+  "leave,writer,secondRuns,none,right,command,heedless",
+  "leaveAsDevice,writer,secondOff,up,right,command,heedless",
+  "deleteAccount,writer,only,up,right,app,heedless",
+  "deleteAccount,writer,only,down,right,command,heedless",
+  "removeDevice,owner,secondRuns,up,right,app,heedless",
+  "remove,owner,only,none,right,command,heedless",
+  "setRole,owner,only,none,right,app,heedless",
+  "handOver,owner,secondRuns,up,right,command,heedless",
+  "removeKeeper,owner,only,up,right,app,heedless",
+  "newPhrase,writer,secondOff,up,right,app,heedless",
+];
+
 /** Each of these is close to another value. CI has time only for their cells above, and soak tries the rest. */
 const VARIANTS: ReadonlySet<string> = new Set(["renewedOwner", "boundPasskey", "deletedPasskey"]);
 
@@ -52,7 +83,9 @@ const VARIANTS: ReadonlySet<string> = new Set(["renewedOwner", "boundPasskey", "
 const PAIRS_OF_CELL = 15;
 
 export function allCells(): Cell[] {
-  let cells: object[] = Object.keys(OPERATIONS).map((operation) => ({ operation }));
+  let cells: object[] = [false, true].flatMap((isHeedless) =>
+    Object.keys(OPERATIONS).map((operation) => ({ operation, isHeedless })),
+  );
   for (const [name, values] of Object.entries(SITUATIONS))
     cells = cells.flatMap((cell) => values.map((value) => ({ ...cell, [name]: value })));
   return (cells as Cell[]).filter(isPossible);
@@ -60,6 +93,8 @@ export function allCells(): Cell[] {
 
 function isPossible(cell: Cell): boolean {
   const { takesPhrase = false, appliesTo } = OPERATIONS[cell.operation]!;
+  // Somebody who cannot write has nothing to lose, and a secret that is not right only gets a refusal.
+  if (cell.isHeedless && (isOut(cell) || cell.secret !== "right")) return false;
   if (hasPasskey(cell) && (cell.edge === "command" || cell.keeper === "none")) return false;
   // An app asks only its present keeper for a passkey's account, and somebody without a team has none there.
   if (hasPasskey(cell) && cell.keeper === "replaced" && isOut(cell)) return false;
@@ -69,12 +104,21 @@ function isPossible(cell: Cell): boolean {
   return appliesTo?.(cell) ?? true;
 }
 
-/** The cells that have all these values, which are separated by commas. Throws `invalid-argument` if there is none. */
+/**
+ * The cells that have all these values, which are separated by commas. A cell is heedless only if they say so. Throws
+ * `invalid-argument` if there is none.
+ */
 export function cellsWith(values: string): Cell[] {
   const wanted = values.split(",");
-  const cells = allCells().filter((cell) => wanted.every((value) => valuesOf(cell).includes(value)));
+  const cells = allCells().filter(
+    (cell) =>
+      cell.isHeedless === wanted.includes(HEEDLESS) &&
+      wanted.every((value) => valuesOf(cell).includes(value)),
+  );
   if (cells.length > 0) return cells;
-  const known = [Object.keys(OPERATIONS), ...Object.values(SITUATIONS)].map((each) => each.join(" "));
+  const known = [Object.keys(OPERATIONS), ...Object.values(SITUATIONS), [HEEDLESS]].map((each) =>
+    each.join(" "),
+  );
   throw new LatticeError(
     "invalid-argument",
     `no cell has "${values}": give at most one value of each line\n${known.join("\n")}`,
@@ -84,7 +128,7 @@ export function cellsWith(values: string): Cell[] {
 /** Each two values that can meet do so in one of these cells. The choice is greedy, prefers cheap cells, and is always the same. */
 export function coveringCells(): Cell[] {
   const candidates = new Prng(0n)
-    .shuffled(allCells().filter(({ operation }) => !(operation in ON_CIRCLES)))
+    .shuffled(allCells().filter(isPaired))
     .toSorted((a, b) => costOf(a) - costOf(b))
     .map((cell) => ({ cell, openPairs: pairsOf(cell) }));
   const chosen = ONCE_BROKEN.map((name) => candidates.find(({ cell }) => nameOf(cell) === name)!.cell);
@@ -97,7 +141,7 @@ export function coveringCells(): Cell[] {
       chosen.push(each.cell);
       for (const pair of each.openPairs) met.add(pair);
     }
-  return [...chosen, ...OF_CIRCLES.flatMap(cellsWith)];
+  return [...chosen, ...[...OF_CIRCLES, ...OF_HEEDLESS_PEOPLE].flatMap(cellsWith)];
 }
 
 /** Roughly how much a situation adds to the time of a cell. */
@@ -108,7 +152,12 @@ function costOf({ device, keeper, edge }: Cell): number {
 
 /** The pairs of values that CI must try. */
 export function pairsOf(cell: Cell): string[] {
-  if (cell.operation in ON_CIRCLES) return [];
+  if (!isPaired(cell)) return [];
   const values = valuesOf(cell).filter((value) => !VARIANTS.has(value));
   return values.flatMap((one, at) => values.slice(at + 1).map((other) => `${one} ${other}`));
+}
+
+/** CI runs only a chosen few of the other cells. */
+function isPaired({ operation, isHeedless }: Cell): boolean {
+  return !isHeedless && !(operation in ON_CIRCLES);
 }

@@ -1,7 +1,7 @@
 /** Tests the second law after the operation of a cell: whatever the devices have shown must be real. */
 import { problemOf } from "@lattice/app";
-import { MINUTE_MS } from "@lattice/model/internal/time-units";
 import { checkSaved } from "../laws/laws.ts";
+import { SLOW_SYNC_MS } from "../laws/losses.ts";
 import { look, pursue } from "../year/advice.ts";
 import { assertNothingLost } from "../year/checks.ts";
 import { membersOf, type Device } from "../year/model.ts";
@@ -12,9 +12,6 @@ import { writeInCircles } from "./circles.ts";
 import type { Proof } from "./operations/operation.ts";
 import { remediesForErrors, remediesForWarnings } from "./remedies.ts";
 import { findPhrase, noteUnreal, reunite, sync, type Scene } from "./scene.ts";
-
-/** After a cut that has turned out void, a keeper withholds a team's tables for five minutes. */
-const SLOW_SYNC_MS = 6 * MINUTE_MS;
 
 export async function checkOutcome(scene: Scene, proof: Proof | undefined): Promise<void> {
   const { town, person } = scene;

@@ -4,6 +4,7 @@
  */
 import type { Problem } from "@lattice/app";
 import { cacheSignatureVerdicts, sha256, toHex, utf8 } from "@lattice/model";
+import { importLateCode } from "@lattice/model/internal/waiting";
 import { HOUR_MS } from "@lattice/model/internal/time-units";
 import { newPhrase } from "@lattice/node/internal/people";
 import { headingOf, type Breach } from "../laws/breach.ts";
@@ -19,6 +20,7 @@ import { Town } from "../year/town.ts";
 import { YearViolation, type YearCheck } from "../year/year-violation.ts";
 import { arrange } from "./arrange.ts";
 import { hasPasskey, nameOf, type Cell } from "./cell.ts";
+import { runHeedlessly } from "./heedless.ts";
 import { OPERATIONS } from "./operations/all-operations.ts";
 import type { Attempt } from "./operations/operation.ts";
 import { checkOutcome } from "./outcome.ts";
@@ -41,6 +43,7 @@ const CAUSES: Partial<Record<YearCheck, string>> = {
 };
 
 export async function simulateCell(cell: Cell, { keepsTimeline = false } = {}): Promise<CellOutcome> {
+  await importLateCode();
   const name = nameOf(cell);
   const seed = toHex(sha256(utf8(name))).slice(0, 16);
   const usesKeepers = cell.keeper !== "none";
@@ -51,6 +54,7 @@ export async function simulateCell(cell: Cell, { keepsTimeline = false } = {}): 
     keepsTimeline,
     usesKeepers,
     hasAppsInNode,
+    isHeedless: cell.isHeedless,
     hasCircles: OPERATIONS[cell.operation]!.prepare !== undefined,
     watchAccount: (account) => calls.watchAccount(account),
   });
@@ -95,9 +99,13 @@ async function play(
   // A missing paper turns up again afterwards, so that the person can test what is saved.
   const { paper } = person;
   if (cell.secret === "missing") person.paper = undefined;
-  const proof = await calls.during(() => run(scene, attemptIn(scene)));
-  if (cell.secret === "missing") person.paper = paper;
-  await checkOutcome(scene, proof ? () => calls.during(proof) : undefined);
+  const operate = () => calls.during(() => run(scene, attemptIn(scene)));
+  if (cell.isHeedless) await runHeedlessly(scene, operate);
+  else {
+    const proof = await operate();
+    if (cell.secret === "missing") person.paper = paper;
+    await checkOutcome(scene, proof ? () => calls.during(proof) : undefined);
+  }
   town.world.trace.count("cells completed");
 }
 
@@ -105,6 +113,7 @@ function attemptIn(scene: Scene): Attempt {
   const { cell, town, club, person, passkeys } = scene;
   const { needs, takesPhrase } = OPERATIONS[cell.operation]!;
   const isFinal = ({ code }: Problem): boolean => {
+    if (cell.isHeedless) return true;
     if (needs !== undefined && !membersOf(club, needs).includes(person)) return true;
     if (code === "phrase-wrong") return cell.secret === "wrong" || cell.secret === "earlier";
     const hasSecret = person.paper !== undefined || passkeys.hasPasskey;

@@ -13,6 +13,15 @@ const STEPS_MAX = 3;
 /** A keeper that dies closes no connection. Within this time, a running device has missed its answers and dialled again. */
 const LOSS_NOTICED_MS = 2 * MINUTE_MS;
 
+/** The advice to repeat a call with an option. */
+const OPTIONS: ReadonlySet<Advice["kind"]> = new Set([
+  "force",
+  "without-phrase",
+  "keep-admitted",
+  "bring-teams",
+  "give-former-phrase",
+]);
+
 interface Situation {
   readonly town: Town;
   readonly device: Device;
@@ -231,6 +240,7 @@ export async function look(town: Town, device: Device, remedies: Remedies = {}):
   looking.add(device);
   for (const { problem, club } of await warningsOn(town, device)) {
     town.world.tell(device, `warns: ${lineOf(problem)}`);
+    if (town.isHeedless) continue;
     await stepsFor(problem, { town, device, club, choices: {} }, { ...OF_WARNINGS, ...remedies })[0]?.take();
   }
   for (const { id, rows } of town.clubsOf(human)) {
@@ -293,6 +303,7 @@ export function lineOf({ code, advice, text }: Problem): string {
 
 function stepsFor(problem: Problem, at: Situation & { choices: Choices }, remedies: Remedies) {
   return problem.advice.flatMap(({ kind, subject = "" }) => {
+    if (at.town.isHeedless && OPTIONS.has(kind)) return [];
     const step = remedies[kind]?.({ ...at, problem, subject });
     if (!step) return [];
     const take = async (): Promise<void> => {

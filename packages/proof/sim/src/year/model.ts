@@ -63,6 +63,8 @@ export interface Row extends NewRow {
   isConfirmed: boolean;
   /** Its author was a second member, who has ended since. */
   isOrphan?: boolean;
+  /** A device that could not get this row first has lowered a role, or removed somebody. */
+  isOvertaken?: boolean;
 }
 
 /** A row that a thief has written with a stolen device. */

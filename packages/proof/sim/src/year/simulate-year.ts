@@ -10,6 +10,8 @@
  *
  * After each event, all answers so far must also have kept the laws of laws/laws.ts.
  *
+ * In a quarter of the years, people are heedless instead (heedless-year.ts).
+ *
  * If the people use keepers, a crisis follows the ordinary year, with thefts and power failures. Rules 1 to 4 still hold, and:
  *  6. After its removal, a thief reads nothing new, and no device shows what it has written.
  *  7. An account that does not show as saved says why.
@@ -20,6 +22,7 @@
  * 10. A bot gets each new row as added once, on whichever device it runs.
  */
 import { cacheSignatureVerdicts } from "@lattice/model";
+import { importLateCode } from "@lattice/model/internal/waiting";
 import { HOUR_MS } from "@lattice/model/internal/time-units";
 import { headingOf } from "../laws/breach.ts";
 import { exceptionFor } from "../laws/exceptions.ts";
@@ -31,7 +34,6 @@ import { Violation } from "../violation.ts";
 import { watchForBugs } from "../watch-for-bugs.ts";
 import { everybodyDropsBy, savePhrase as writeDown } from "./advice.ts";
 import { assertCalm, assertNothingLost } from "./checks.ts";
-import { loadNewsCode } from "./edges/app-news.ts";
 import { simulateTimers } from "./edges/app-timers.ts";
 import { endOfCrisis } from "./end-of-crisis.ts";
 import { deriveAccountAgain, losePaper, startSecondAccount } from "./events/accounts.ts";
@@ -44,6 +46,7 @@ import {
   signOut,
   stayAway,
 } from "./events/devices.ts";
+import { runAnyJob } from "./events/jobs.ts";
 import {
   backUpKeeper,
   crashKeeper,
@@ -58,6 +61,7 @@ import { blunder, changeRole, handOver, leave, remove, withdraw } from "./events
 import { losePower } from "./events/power-failures.ts";
 import { comeBack, create, join, reopenLink, write } from "./events/teams.ts";
 import { steal } from "./events/theft.ts";
+import { endOfHeedlessYear, endStory } from "./heedless-year.ts";
 import { Town, type Turn } from "./town.ts";
 import { YearNews } from "./year-news.ts";
 import type { YearAction, YearEvent, YearPlan } from "./year-plan.ts";
@@ -67,6 +71,7 @@ const EVENTS: Readonly<Record<YearEvent, (turn: Turn) => Promise<void>>> = {
   join,
   reopenLink,
   write,
+  runJob: runAnyJob,
   withdraw,
   changeRole,
   remove,
@@ -123,6 +128,7 @@ export const YEAR_EVENTS: Events = {
   ],
   singles: [
     "done copy",
+    "jobs with a peer",
     "full quotas",
     "crashed keepers",
     "power failures",
@@ -143,10 +149,10 @@ export const YEAR_EVENTS: Events = {
 };
 
 export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {}): Promise<LifeOutcome> {
-  const town = new Town(plan.seed, { keepsTimeline });
+  await importLateCode();
+  const town = new Town(plan.seed, { keepsTimeline, isHeedless: plan.isHeedless === true });
   const { world } = town;
   const news = plan.hasNews === true ? new YearNews(town) : undefined;
-  if (news !== undefined) await loadNewsCode();
   const endings = [
     watchForBugs((error) => world.fail(error)),
     cacheSignatureVerdicts(),
@@ -165,16 +171,22 @@ export async function simulateYear(plan: YearPlan, { keepsTimeline = false } = {
       if (news !== undefined) await world.finish(news.glance(turnOf(pick).random.fork("news")));
     }
   };
-  const crisis = plan.actions.filter(({ isInCrisis }) => isInCrisis);
-  try {
-    for (const keeper of town.keepers) keeper.start();
+  const playHeedfully = async (): Promise<void> => {
     await play(plan.actions.filter(({ isInCrisis }) => !isInCrisis));
     await world.finish(endOfYear(turnOf(-2), news), STUCK_MS);
-    if (town.usesKeepers && crisis.length > 0) {
-      await play(crisis);
-      await world.finish(endOfCrisis(turnOf(-3)), STUCK_MS);
-      if (news !== undefined) await world.finish(news.glance(turnOf(-4).random.fork("news")));
-    }
+    const crisis = plan.actions.filter(({ isInCrisis }) => isInCrisis);
+    if (!town.usesKeepers || crisis.length === 0) return;
+    await play(crisis);
+    await world.finish(endOfCrisis(turnOf(-3)), STUCK_MS);
+    if (news !== undefined) await world.finish(news.glance(turnOf(-4).random.fork("news")));
+  };
+  const playHeedlessly = async (): Promise<void> => {
+    await play(plan.actions).catch((error: unknown) => endStory(town, error));
+    await world.finish(endOfHeedlessYear(town), STUCK_MS);
+  };
+  try {
+    for (const keeper of town.keepers) keeper.start();
+    await (town.isHeedless ? playHeedlessly() : playHeedfully());
     assertLawsKept(town);
     assertNoWarnings(world);
   } catch (error) {

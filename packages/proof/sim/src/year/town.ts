@@ -1,7 +1,6 @@
 /** The people of a year, with their devices, two keepers, the network and the time. */
 import { equalBytes, idText, toHex } from "@lattice/model";
 import { DAY_MS, HOUR_MS } from "@lattice/model/internal/time-units";
-import { TICKET_LEVEL } from "@lattice/systemstore";
 import { headingOf, type Breach } from "../laws/breach.ts";
 import { SimKeeper } from "../life/keeper/sim-keeper.ts";
 import { Person } from "../life/person.ts";
@@ -30,6 +29,8 @@ interface TownOptions extends Pick<AppOptions, "watchAccount"> {
   readonly hasAppsInNode?: boolean;
   /** Whether apps have `circleTables`. Default: false. */
   readonly hasCircles?: boolean;
+  /** Default: false. */
+  readonly isHeedless?: boolean;
 }
 
 export class Town {
@@ -45,6 +46,8 @@ export class Town {
   keeper: SimKeeper;
   /** Otherwise nobody uses a page, and all machines run whenever somebody waits for a sync. */
   readonly usesKeepers: boolean;
+  /** Nobody passes an option or follows a warning. */
+  readonly isHeedless: boolean;
   /** A keeper or a device has lost its data, so some files may be nowhere. */
   mayLackFiles = false;
   /** When a keeper last lost its data, by the world's wall clock. */
@@ -71,6 +74,7 @@ export class Town {
     const { queue: scheduler, network, random, keeper } = this.world;
     const other = new SimKeeper({ name: "other keeper", scheduler, network, random: random.fork("other") });
     this.usesKeepers = options.usesKeepers ?? random.fork("keepers").chance(0.75);
+    this.isHeedless = options.isHeedless ?? false;
     this.#hasAppsInNode = options.hasAppsInNode ?? false;
     this.#hasCircles = options.hasCircles ?? false;
     this.#watchAccount = options.watchAccount;
@@ -131,8 +135,7 @@ export class Town {
   newDevice(human: Human): Device {
     const { queue: scheduler, network, random, people, owner } = this.world;
     const name = this.next(human.name);
-    const levels = { firstLevel: TICKET_LEVEL, firstSchema: undefined };
-    const host = new Person({ name, scheduler, network, random: random.fork(name), ...levels });
+    const host = new Person({ name, scheduler, network, random: random.fork(name) });
     host.machine.clockError.skippedMs = owner.machine.clockError.skippedMs;
     people.push(host);
     human.devices.push({
@@ -150,17 +153,18 @@ export class Town {
   }
 
   /** Resolves before the device has synced. */
-  async open(device: Device): Promise<Edge> {
+  async open(device: Device, { isJob = false } = {}): Promise<Edge> {
     if (device.edge !== undefined) return device.edge;
     const { host, human, name } = device;
-    await host.start({ isPage: this.#isPage(device) });
+    const isPage = !isJob && this.#isPage(device);
+    await host.start({ isPage, syncsBriefly: isJob });
     const node = host.machine.node!;
     if (node.name === "") await node.setName(name);
     const app = {
       hasAccounts: human.uses === "app",
       hasCircles: this.#hasCircles,
       isOffline: () => device.isOffline,
-      isPage: this.#isPage(device),
+      isPage,
       keeperAddress: async () => this.keeper.address(),
       keeperToken: async () => this.token(),
       watchAccount: this.#watchAccount,
@@ -174,6 +178,17 @@ export class Town {
       device.edge = undefined;
       await device.host.stop();
     }
+  }
+
+  /** Opens and closes a device that is off, with the brief syncs that `@lattice/runtime` gives a program: at a first call, a close and the stop. */
+  async runJob<T>(device: Device, job: (edge: Edge) => Promise<T>): Promise<T> {
+    this.connect(device);
+    const edge = await this.open(device, { isJob: true });
+    const result = await job(edge);
+    await edge.close();
+    await device.host.machine.node!.lastSync();
+    await this.close(device);
+    return result;
   }
 
   /** Ends a run. */

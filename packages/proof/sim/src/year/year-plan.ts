@@ -31,6 +31,9 @@ const WEIGHTS = {
   blunder: 2,
 } as const;
 
+/** Heedless people write more, so that they have more to lose. Without an option, nobody joins two accounts. */
+const HEEDLESS_WEIGHTS = { ...WEIGHTS, write: 30, runJob: 15, losePaper: 0, startSecondAccount: 0 } as const;
+
 const CRISIS_WEIGHTS = {
   steal: 8,
   losePower: 4,
@@ -48,7 +51,7 @@ const CRISIS_WEIGHTS = {
   backUpKeeper: 1,
 } as const;
 
-export type YearEvent = keyof typeof WEIGHTS | keyof typeof CRISIS_WEIGHTS;
+export type YearEvent = keyof typeof HEEDLESS_WEIGHTS | keyof typeof CRISIS_WEIGHTS;
 
 export interface YearAction {
   readonly atMs: number;
@@ -67,10 +70,15 @@ export interface YearPlan {
   readonly isAged?: boolean;
   /** Whether people look at their unread rows. That writes to their accounts, so older plans go without it. */
   readonly hasNews?: boolean;
+  /** Whether people pass no option and ignore every warning. Such a year has no crisis. */
+  readonly isHeedless?: boolean;
 }
+
+const HEEDLESS_SHARE = 0.25;
 
 export function makeYearPlan(seed: string): YearPlan {
   const source = new Prng(BigInt(`0x${seed}`));
+  if (source.fork("heedless").chance(HEEDLESS_SHARE)) return makeHeedlessPlan(seed);
   const random = source.fork("year");
   const ordinary = Array.from({ length: random.between(2, 8) }, () => drawEvent(random, WEIGHTS));
   const isAged = random.chance(1 / 3);
@@ -85,6 +93,15 @@ export function makeYearPlan(seed: string): YearPlan {
   const hasNews = source.fork("news").chance(0.5);
   const actions = [...ordinary, ...crisis].map((event, at) => ({ atMs: at * 1_000, ...event }));
   return { seed, actions, untilMs: 0, ...(isAged && { isAged }), ...(hasNews && { hasNews }) };
+}
+
+function makeHeedlessPlan(seed: string): YearPlan {
+  const random = new Prng(BigInt(`0x${seed}`)).fork("heedless year");
+  const actions = Array.from({ length: random.between(4, 10) }, (_, at) => ({
+    atMs: at * 1_000,
+    ...drawEvent(random, HEEDLESS_WEIGHTS),
+  }));
+  return { seed, actions, untilMs: 0, isHeedless: true };
 }
 
 function drawEvent(

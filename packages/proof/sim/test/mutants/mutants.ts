@@ -34,17 +34,17 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     world: "invites",
-    about: "closing an invite removes its newcomer",
-    file: "packages/node/src/features/membership/people/level-3-closing.ts",
-    find: "const use = keptUse(root, key);",
-    replace: "const use = [];",
+    about: "closing a ticket removes its newcomer",
+    file: "packages/node/src/features/membership/people/tickets.ts",
+    find: "revocationOp(root, closing, tips)",
+    replace: "revocationOp(root, closing, [])",
   },
   {
     world: "invites",
-    about: "an invite keeps its role after its use",
-    file: "packages/node/src/features/membership/joining/sign-enrolment.ts",
-    find: 'steps.push(systemStep({ oneofKind: "stepDown", stepDown }))',
-    replace: "void stepDown",
+    about: "a closed ticket still admits",
+    file: "packages/systemstore/src/standing.ts",
+    find: "cuts.length === 0 ||",
+    replace: "cuts.length >= 0 ||",
   },
   {
     world: "circles",
@@ -139,6 +139,13 @@ export const MUTANTS: readonly Mutant[] = [
       "[...clocks.values()].some((each) => clock <= each && each < 2n ** 63n) || clock <= (clocks.get(device) ?? -1n)",
   },
   {
+    world: "year",
+    about: "a short job ends before its writes have left",
+    file: "packages/node/src/features/copies/custody/brief-syncs.ts",
+    find: "tops.filter((top) => this.#hasPeers(top))",
+    replace: "tops.slice(0, 0)",
+  },
+  {
     world: "table",
     about: "a wrong phrase is blamed on the keeper",
     file: "packages/node/src/features/membership/account/phrase-errors.ts",
@@ -151,6 +158,13 @@ export const MUTANTS: readonly Mutant[] = [
     file: "packages/node/src/features/membership/account/leaving/delete-account.ts",
     find: 'await lifecycle.setStatus(own.entry!, "destroyed");',
     replace: "",
+  },
+  {
+    world: "kernel",
+    about: "closing an invite of level 3 removes its newcomer",
+    file: "packages/node/src/features/membership/people/migration/level-3-closing.ts",
+    find: "const use = keptUse(root, key);",
+    replace: "const use = [];",
   },
   {
     world: "kernel",

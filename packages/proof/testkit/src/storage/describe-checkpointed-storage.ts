@@ -12,6 +12,6 @@ export function describeCheckpointedStorage(name: string, under: CheckpointedSto
   describeChecks(name, checkpointedStorageChecks(), under);
 }
 
-export function checkpointedStorageChecks(): Checks<CheckpointedStorageUnderTest> {
+function checkpointedStorageChecks(): Checks<CheckpointedStorageUnderTest> {
   return { ...checkpointChecks, ...viewChecks, ...checkpointUseChecks };
 }

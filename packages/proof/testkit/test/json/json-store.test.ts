@@ -1,5 +1,6 @@
 import { defineJsonStore, Refusal, type JsonStoreDefinition } from "@lattice/store";
-import { checkConvergence, describeStore, MemoryReplica } from "@lattice/testkit";
+import { checkConvergence } from "../../src/store/order-checks.ts";
+import { describeStore, MemoryReplica } from "@lattice/testkit";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { effort } from "../../../../../test/harness/effort.ts";

@@ -43,7 +43,9 @@ it.each(Object.entries(ODD))("gives neither the schema nor apply an operation wi
   expect([seen.length, replica.refused.size, await query("refusals", {})]).toEqual([0, 1, []]);
 });
 
-it.each(Object.entries(ODD))("still lets an unordered type apply an operation with %s", async (_, op) => {
+const { "100,000 levels": _, ...APPLIED } = { ...ODD, "5,000 levels": `{"x":${nested(4999)}}` };
+
+it.each(Object.entries(APPLIED))("still lets an unordered type apply an operation with %s", async (_, op) => {
   const type = defineJsonStore(definitionOf((state) => state.set("\ud800", JSON.parse(nested(200)))));
   const replica = new MemoryReplica(type, { author: "ann" });
   replica.submit({ op });

@@ -7,7 +7,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { replaceFile } from "@lattice/keeper";
-import { advice, LatticeError, reason } from "@lattice/model";
+import { advice, LatticeError, reason, type OptionRules } from "@lattice/model";
 
 /** Where a keeper on several machines has its teams (docs/run/keeper-fleet.md). */
 export interface KeeperEngines {
@@ -25,6 +25,13 @@ export interface KeeperEngines {
   /** Returns the latest keys. It is called whenever the bucket refuses the present ones, as it does when they expire. */
   readonly renewBucketKeys?: () => KeeperEngines["bucketKeys"] | Promise<KeeperEngines["bucketKeys"]>;
 }
+
+export const ENGINE_RULES: OptionRules<KeeperEngines> = {
+  database: "string",
+  bucket: "string",
+  bucketKeys: "object",
+  renewBucketKeys: "function?",
+};
 
 export interface FleetOptions extends KeeperEngines {
   /** Where this process listens for the others, and where they reach it. Default: a free port of 127.0.0.1. */

@@ -6,7 +6,8 @@
  * servers.
  */
 import type { TeamProblem } from "@lattice/keeper";
-import type { ImportOptions, MoveOptions } from "./fleet-options.ts";
+import { checkArguments } from "@lattice/model";
+import { ENGINE_RULES, type ImportOptions, type MoveOptions } from "./fleet-options.ts";
 
 export interface MovedKeeper {
   /** How many teams have arrived whole. A keeper holds a person's account like a team, so accounts count too. */
@@ -30,6 +31,20 @@ export async function importKeeper(
   source: string,
   options: ImportOptions,
 ): Promise<MovedKeeper & { readonly unchangedCount: number }> {
+  checkArguments(
+    "importKeeper",
+    [source, options],
+    [
+      "the source: string",
+      {
+        ...ENGINE_RULES,
+        dataDirectory: "string",
+        signal: "signal?",
+        undoTokenKey: "string?",
+        isFinal: "boolean?",
+      },
+    ],
+  );
   const { importTeams } = await import("./move-teams.ts");
   return await importTeams(source, options);
 }
@@ -39,6 +54,11 @@ export async function importKeeper(
  * `isBackup` is set.
  */
 export async function exportKeeper(target: string, options: MoveOptions): Promise<MovedKeeper> {
+  checkArguments(
+    "exportKeeper",
+    [target, options],
+    ["the target: string", { ...ENGINE_RULES, dataDirectory: "string", signal: "signal?" }],
+  );
   const { exportTeams } = await import("./move-teams.ts");
   return await exportTeams(target, options);
 }

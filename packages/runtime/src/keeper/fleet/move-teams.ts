@@ -17,6 +17,7 @@ import {
   type MoveReport,
 } from "@lattice/keeper-fleet";
 import { LatticeError, say, systemClock as clock, type Reason } from "@lattice/model";
+import { IGNORE_FILE } from "@lattice/storage";
 import { lockKeeperDirectory } from "../keeper-files.ts";
 import { backUpKeys, hasOtherIdentity, identityIn, loadKeys } from "../keeper-keys.ts";
 import { TentativeResult } from "./tentative-result.ts";
@@ -135,9 +136,12 @@ export async function exportTeams(
   return { ...report, isBackup, warnings: warnings.map((warning) => say(warning)) };
 }
 
-/** The root of a new file system counts as empty, although it has `lost+found`. */
+/** The root of a new file system counts as empty, although it has `lost+found`. So does one that `rm *` has emptied. */
 function isEmpty(directory: string): boolean {
-  return !existsSync(directory) || readdirSync(directory).every((name) => name === "lost+found");
+  return (
+    !existsSync(directory) ||
+    readdirSync(directory).every((name) => name === "lost+found" || name === IGNORE_FILE)
+  );
 }
 
 function hasTeamsFolder(directory: string): boolean {

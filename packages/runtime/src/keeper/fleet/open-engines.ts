@@ -24,7 +24,7 @@ import { hasSealedKeys, repairKeys, type KeeperKeys } from "../keeper-keys.ts";
 import type { KeeperEngines } from "./fleet-options.ts";
 
 /**
- * Checks the options and the connection to the database, and adds what it finds to `warnings`. Disposing of the result
+ * Checks the keys and the connection to the database, and adds what it finds to `warnings`. Disposing of the result
  * closes the connections.
  */
 export async function openEngines(
@@ -32,11 +32,6 @@ export async function openEngines(
   warnings: Reason[],
 ): Promise<Engines & AsyncDisposable> {
   const { database, bucket, bucketKeys, renewBucketKeys } = options;
-  checkOptions(
-    "fleet",
-    { database, bucket, bucketKeys, renewBucketKeys },
-    { database: "string", bucket: "string", bucketKeys: "object", renewBucketKeys: "function?" },
-  );
   const keys = checkedKeys("bucketKeys", bucketKeys);
   const renewKeys =
     renewBucketKeys && (async () => checkedKeys("the result of renewBucketKeys", await renewBucketKeys()));
@@ -52,12 +47,18 @@ export async function openEngines(
 }
 
 function checkedKeys(name: string, keys: KeeperEngines["bucketKeys"]): KeeperEngines["bucketKeys"] {
-  checkOptions(name, keys, {
-    accessKeyId: "string",
-    secretAccessKey: "string",
-    sessionToken: "string?",
-    region: "string?",
-  });
+  // The keys of a cloud's SDK come with further fields, such as their expiry.
+  const { accessKeyId, secretAccessKey, sessionToken, region } = { ...keys };
+  checkOptions(
+    name,
+    { accessKeyId, secretAccessKey, sessionToken, region },
+    {
+      accessKeyId: "string",
+      secretAccessKey: "string",
+      sessionToken: "string?",
+      region: "string?",
+    },
+  );
   return keys;
 }
 

@@ -5,8 +5,7 @@
  * Every app has these calls, but only one with the option `account` may use them. That is checked here, on the way to
  * the device.
  *
- * All tabs of a page share one node, which runs in one of them. That tab may have an older release, and may close at
- * any time.
+ * All tabs of a page share one node, which runs in one of them. That tab may close at any time.
  */
 import type { Argument, CallName, Device, Operations, Reply } from "@lattice/handle";
 import { invalid } from "../schema/table-schema.ts";
@@ -29,19 +28,13 @@ export interface AccountAccess {
   readonly teamOptions: () => Promise<TeamOptions>;
   readonly device: () => Promise<Device>;
   readonly holdCallsDuring: AccountHost["holdCallsDuring"];
-  /**
-   * Sends one of the node's named calls. Those keep their names and arguments, because a tab of an older release may
-   * run the node.
-   */
+  /** Sends one of the node's named calls. */
   readonly request: <Name extends CallName>(
     name: Name,
     argument: Argument<Name>,
     signal?: AbortSignal,
   ) => Promise<Reply<Name>>;
-  /**
-   * Runs an entry of the node's table of operations, which has options that the named calls lack. A node in a tab of an
-   * older release refuses it, so it is used only if no named call will do.
-   */
+  /** Runs an entry of the node's table of operations, which has options that the named calls lack. */
   readonly operate: <Name extends keyof Operations>(
     name: Name,
     argument: Parameters<Operations[Name]>[0],

@@ -9,13 +9,11 @@
  * A device *moves* if it enters an account although it has another one, and takes its teams along. `bringTeams` asks
  * for that.
  *
- * `request` sends one of the node's named calls, and `operate` an operation with more options. The node may run in a
- * tab of an older release, which refuses `operate`. So a call uses `operate` only for what the named calls cannot do: a
- * move, and a dry run.
+ * `request` sends one of the node's named calls, and `operate` an operation with more options: a move, or a dry run.
  */
 import { usingLink } from "#device";
-import { checkText, linkStart, lossesIn, problemOf, type AccountDevice, type Problem } from "@lattice/handle";
-import { checkOptions } from "@lattice/model";
+import { linkStart, lossesIn, problemOf, type AccountDevice, type Problem } from "@lattice/handle";
+import { checkArguments } from "@lattice/model";
 import { pageAddress } from "../devices/page-address.ts";
 import { passkeyCalls } from "../passkeys/passkey-calls.ts";
 import { invalid } from "../schema/table-schema.ts";
@@ -31,16 +29,6 @@ import { openPrivateTables } from "./open-private-tables.ts";
 /** The calls without the live values, which `app-account.ts` adds. */
 type AccountCalls = Omit<Account, "status" | "isSaved"> & Pick<WithAccount, "joinAccount" | "recover">;
 
-/** The kinds of the options that several calls share, for `checkOptions`. */
-const FORCE_OPTIONS = { phrase: "string?", force: "boolean?" } as const;
-const LEAVE_OPTIONS = { ...FORCE_OPTIONS, withoutPhrase: "boolean?" } as const;
-const MOVE_OPTIONS = {
-  ...FORCE_OPTIONS,
-  name: "string?",
-  bringTeams: "boolean?",
-  oldPhrase: "string?",
-} as const;
-
 /** As the time of a device's loss, this asks the node for its default, which is now. */
 const SINCE_NOW = 0;
 
@@ -51,12 +39,11 @@ export function accountCalls(host: AccountHost): AccountCalls {
   return {
     ...passkeyCalls(access),
     open: async () => await openPrivateTables(accountSchema().tables ?? {}, await teamOptions()),
-    rename: async (name) => await request("renameAccount", checkedText("the name", name)),
+    rename: async (name) => await request("renameAccount", name),
     showPhrase: () => request("showPhrase", undefined),
-    confirmPhrase: async (words) => await request("confirmPhrase", checkedText("the phrase", words)),
+    confirmPhrase: async (words) => await request("confirmPhrase", words),
 
     async link(options = {}) {
-      checkOptions("link", options, { page: "string?" });
       // The link leads to the current page by default. A spread, unlike a default value, lets `page: undefined`
       // override that, and the app then gets a plain text.
       const { page, signal } = { page: pageAddress(), ...options };
@@ -65,14 +52,12 @@ export function accountCalls(host: AccountHost): AccountCalls {
       return start + (await request("linkDevice", { isForPage: page !== undefined }, signal));
     },
 
-    linked: async (link, { signal } = {}) =>
-      await request("awaitLink", checkedText("the link", link), signal),
+    linked: async (link, { signal } = {}) => await request("awaitLink", link, signal),
     joinAccount: (link, options) => joinAccount(access, link, options),
     recover: (options) => recover(access, options),
 
     // A new phrase means a new account, to which the device moves with its teams.
     async newPhrase(options = {}) {
-      checkOptions("newPhrase", options, { force: "boolean?" });
       await saveEdits(options);
       const { warnings } = await operate("renewAccount", { force: options.force }, options.signal);
       return warnings;
@@ -81,9 +66,9 @@ export function accountCalls(host: AccountHost): AccountCalls {
     removeDevice: (removed, options) => removeDevice(access, removed, options),
 
     async leave(team, options = {}) {
-      checkOptions("leave", options, LEAVE_OPTIONS);
       const { phrase, withoutPhrase, force = false, signal } = options;
       const store = typeof team === "string" ? team : team.id;
+      checkArguments("account.leave", [store], ["the id of the team: string"]);
       await saveEdits(options);
       const problems = await request("leaveTeam", { store, phrase, withoutPhrase, force }, signal);
       await removePreview(access);
@@ -91,13 +76,11 @@ export function accountCalls(host: AccountHost): AccountCalls {
     },
 
     async save(options = {}) {
-      checkOptions("save", options, { ...FORCE_OPTIONS, token: "string?" });
       const { phrase, token, force = false, signal } = options;
       return await request("saveAccount", { phrase, token, force }, signal);
     },
 
     async export(options = {}) {
-      checkOptions("export", options, { force: "boolean?" });
       await saveEdits(options);
       // Few visits need the code for ZIP files, so it loads only now.
       const { exportAccount } = await import("./export-account.ts");
@@ -114,7 +97,6 @@ async function joinAccount(
   link: string,
   options: Parameters<WithAccount["joinAccount"]>[1] = {},
 ): ReturnType<WithAccount["joinAccount"]> {
-  checkOptions("joinAccount", options, { ...MOVE_OPTIONS, onRetry: "function?" });
   const { signal, onRetry, ...choices } = options;
 
   const joinOnce = async (): ReturnType<WithAccount["joinAccount"]> => {
@@ -125,16 +107,10 @@ async function joinAccount(
     return { isDone: moved.done, problems: moved.account!.warnings };
   };
   // `usingLink` removes the link from the address of the page, once it has worked or can never work.
-  return await usingLink(checkedText("the link", link), () => withRetries({ signal, onRetry }, joinOnce));
+  return await usingLink(link, () => withRetries({ signal, onRetry }, joinOnce));
 }
 
 async function recover(access: AccountAccess, options: RecoverOptions): Promise<Problem[]> {
-  checkOptions("recover", options, {
-    ...MOVE_OPTIONS,
-    phrase: "string",
-    keeper: "string?",
-    onProgress: "function?",
-  });
   const { phrase, name, bringTeams, oldPhrase, force = false, signal } = options;
   // The app's schema may give the keeper's address as a function that fetches it.
   const keeperOption = options.keeper ?? access.accountSchema().keeper;
@@ -162,12 +138,6 @@ async function removeDevice(
   removed: AccountDevice | string,
   options: RemoveFromAccountOptions = {},
 ): Promise<Problem[]> {
-  checkOptions("removeDevice", options, {
-    ...LEAVE_OPTIONS,
-    keep: "array?",
-    keepAdmitted: "boolean?",
-    dryRun: "boolean?",
-  });
   const {
     since = SINCE_NOW,
     keep = [],
@@ -191,18 +161,12 @@ async function removeDevice(
     withoutPhrase,
     force,
   };
-  const runDry = () => operate("removeFromAccount", { ...removal, dryRun: true }, signal);
   if (dryRun) {
-    const { warnings, teams, failures } = await runDry();
+    const { warnings, teams, failures } = await operate("removeFromAccount", { ...removal, dryRun }, signal);
     // A dry run lists what each team would lose, and the teams in which the removal would fail. Data that only the
     // removed device holds is a loss only with `force`: otherwise the removal fetches it first, or fails.
     return [...warnings, ...teams.flatMap((team) => lossesIn(team.removal!, force)), ...failures];
   }
-
-  // `keepAdmitted` spares the people whom the device has admitted since its loss. A node in a tab of an older release
-  // would ignore it in the request below, and remove those people. Such a node refuses a dry run, so this throws first.
-  // Its result is not needed.
-  if (keepAdmitted) await runDry();
   return await request("removeFromAccount", removal, signal);
 }
 
@@ -233,7 +197,6 @@ async function deleteAccount(
   access: AccountAccess,
   options: Parameters<Account["delete"]>[0] = {},
 ): Promise<Problem[]> {
-  checkOptions("delete", options, LEAVE_OPTIONS);
   const { phrase, withoutPhrase, force = false, signal } = options;
   // With `force`, a rich text that cannot be saved does not stop the deletion.
   await saveEdits({ force: true });
@@ -257,11 +220,7 @@ async function deleteAccount(
 }
 
 function keyOf(device: { readonly key: string } | string): string {
-  return checkedText("the device", typeof device === "string" ? device : device.key);
-}
-
-/** `what` names the argument in the error. */
-function checkedText(what: string, given: string): string {
-  checkText(what, given);
-  return given;
+  const key = typeof device === "string" ? device : device?.key;
+  checkArguments("account.removeDevice", [key], ["the key of a device: string"]);
+  return key;
 }

@@ -9,7 +9,9 @@
  * whole program, because open teams and the account do not know each other.
  */
 import type { AccountStatus } from "@lattice/handle";
+import { checkCalls } from "@lattice/model";
 import { liveOf } from "@lattice/store/live";
+import { ACCOUNT_RULES } from "../app-rules.ts";
 import { derived } from "../reading/derived.ts";
 import { Watched } from "../reading/watched.ts";
 import { afterWrites } from "../writing/after-writes.ts";
@@ -28,7 +30,11 @@ export function appAccount(host: AccountHost): WithAccount {
     liveOf(derived([status], () => status.read().value[name]));
 
   return {
-    account: { ...methods, status: liveOf(status), isSaved: liveField("isSaved") },
+    account: checkCalls(
+      "account.",
+      { ...methods, status: liveOf(status), isSaved: liveField("isSaved") },
+      ACCOUNT_RULES,
+    ),
     teams: liveField("teams"),
     joinAccount,
     recover,
@@ -50,6 +56,7 @@ function watchedStatus(host: AccountHost): Watched<AccountStatus> {
       name: "",
       isPhraseSaved: false,
       passkeyCount: 0,
+      isOnline: false,
       isSaved: false,
       teams: [],
       devices: [],

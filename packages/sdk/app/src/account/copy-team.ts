@@ -3,7 +3,7 @@
  * member. That lets a team go on after it has lost all its admins, for example.
  */
 import type { Device, StoreHandle } from "@lattice/handle";
-import { checkOptions } from "@lattice/model";
+import { checkArguments } from "@lattice/model";
 import type { RowsClient } from "@lattice/rows/client";
 import { rememberTeam } from "../devices/last-team.ts";
 import { rowsService } from "../rows-service.ts";
@@ -16,10 +16,10 @@ export async function copyTeam(
   { device, isForAccount = false }: { readonly device: Device; readonly isForAccount?: boolean },
   options: CopyOptions,
 ): Promise<StoreHandle<RowsClient>> {
-  checkOptions("copy", options, { name: "string" });
   // `token: undefined` is refused, because such a mistake would silently give a copy without a keeper. If the option
   // `keeper` has an address, the copy gets that keeper in any case, so the check is not needed.
-  if ("token" in options && options.keeper === undefined) checkOptions("copy", options, { token: "string" });
+  if ("token" in options && options.keeper === undefined)
+    checkArguments("team.copy", [options.token], ["token: string"]);
   const { name, token, keeper, phrase, acceptIncomplete, signal } = options;
 
   // The copy must have the latest typing. `flush` writes all edits, but never throws. `texts.save` throws if the edits

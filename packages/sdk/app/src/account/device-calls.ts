@@ -5,19 +5,14 @@
  * take a share of their own, whose `calls` send requests to the node.
  */
 import { keeping, type CalledType, type Calls, type Device, type Share } from "@lattice/handle";
-import { LatticeError } from "@lattice/model";
 import { rowsService } from "../rows-service.ts";
 
 /**
  * The caller must close the share. A share names a store type that the node must know, and `rowsService` is the type of
- * tables. Throws if the app has passed a device from a release without shares.
+ * tables.
  */
 export function shareOf(device: Device, type: CalledType = rowsService): Share {
-  if (device.share !== undefined) return device.share(type);
-  throw new LatticeError(
-    "unimplemented",
-    "this device has no accounts: update the package that it comes from",
-  );
+  return device.share(type);
 }
 
 /** Keeps the node of the device running for as long as `use` does. */

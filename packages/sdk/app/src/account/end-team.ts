@@ -8,7 +8,6 @@
  * again. With that option, it refuses one that has begun already, so that none runs twice.
  */
 import type { Calls, Device, Problem } from "@lattice/handle";
-import { checkOptions } from "@lattice/model";
 import type { PreviewPlace } from "../preview/saved-preview.ts";
 import type { TeamParts } from "../team-parts.ts";
 import type { Team } from "../team.ts";
@@ -23,7 +22,6 @@ interface OpenTeam {
 
 /** Takes all devices of this person out of the team. Resolves with warnings. */
 export function leave(team: OpenTeam, options: Parameters<Team["leave"]>[0] = {}): Promise<Problem[]> {
-  checkOptions("leave", options, { phrase: "string?", withoutPhrase: "boolean?", force: "boolean?" });
   const { phrase, withoutPhrase, force = false, signal } = options;
   return endTeam(team, (calls, store) =>
     calls.request("leaveTeam", { store, phrase, withoutPhrase, force }, { signal, isWrite: true }),

@@ -25,7 +25,6 @@ import {
   type TeamInfo,
 } from "@lattice/handle";
 import { advice, coded, LatticeError, reason, reasonOf, toHex, utf8 } from "@lattice/model";
-import { parseStoredCircleTable } from "@lattice/rows/circles";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
 import { isJsonStoreType, type StoreType } from "@lattice/store";
 import { rowsService } from "../rows-service.ts";
@@ -255,11 +254,9 @@ class Export {
 
     // The type of a client's options does not allow `signal: undefined`. The same holds in the other methods.
     const { tables } = await store.client.tables({}, signal && { signal });
-    // A node of release 0.5 lists the sealed tables of circles too.
-    const ordinary = tables.filter(({ name }) => parseStoredCircleTable(name) === undefined);
     await this.#addRows(
       store,
-      ordinary.map(({ name }) => ({ name, stored: name })),
+      tables.map(({ name }) => ({ name, stored: name })),
       folder,
     );
   }

@@ -32,7 +32,7 @@ export async function ownCircles(
       const table = parseStoredCircleTable(stored);
       return table === undefined ? [] : { name: table.name, stored };
     });
-  // A node of release 0.5 cannot list circles, and can still export a team that has none.
+  // Most teams have no circles, and need no sync for them.
   if ((await tablesWith("$")).length === 0) return [];
   // The people and keys of circles are in the root. If nobody is reachable, the local copy must do.
   await root.synced({ wait: false, signal }).catch(() => undefined);

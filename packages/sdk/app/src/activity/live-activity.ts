@@ -4,7 +4,7 @@
  * This file checks the query, and has the list loaded again after each change of its tables. The code that
  * loads it is imported on first use, so that a page without such a list does not download it.
  */
-import { checkOptions, didYouMean } from "@lattice/model";
+import { didYouMean } from "@lattice/model";
 import { checkRowId, type rowsV1 } from "@lattice/rows/client";
 import type { Live } from "@lattice/store/live";
 import { ACTIVITY_COUNT_DEFAULT } from "../limits.ts";
@@ -37,7 +37,6 @@ export function liveActivity(
 
 /** Throws `invalid-argument` if the query is invalid. */
 function requestOf(query: ActivityQuery, schemas: ActivitySource["schemas"]): rowsV1.ActivityRequest {
-  checkOptions("activity", query, { table: "string?", id: "string?" });
   const { table, id, limit = ACTIVITY_COUNT_DEFAULT } = query;
   const names = schemas.map(({ name }) => name);
   if (table !== undefined && !names.includes(table))

@@ -1,12 +1,11 @@
 /** Builds the `Circle` object that an app gets. `circle-types.ts` documents each of its members. */
 import type { Problem } from "@lattice/handle";
-import { checkOptions, LatticeError } from "@lattice/model";
+import { checkCalls, LatticeError, type CallRules } from "@lattice/model";
 import { liveOf } from "@lattice/store/live";
 import { liveActivity } from "../activity/live-activity.ts";
 import { notify } from "../notices/notify.ts";
 import type { Person } from "../people/people.ts";
 import { derived } from "../reading/derived.ts";
-import { checkOptionNames } from "../reading/selection.ts";
 import { invalid } from "../schema/table-schema.ts";
 import type { TableGroup } from "../tables/table-group.ts";
 import { tablesOf } from "../tables/tables-of.ts";
@@ -15,7 +14,6 @@ import type { TeamParts } from "../team-parts.ts";
 import { countAsUnsaved } from "../writing/count-as-unsaved.ts";
 import { messageOf } from "./address.ts";
 import type { CircleList } from "./circle-list.ts";
-import type { CircleNode } from "./circle-node.ts";
 import { circleSchemasOf, type AppTables } from "./circle-schema.ts";
 import type { CircleStanding } from "./circle-standing.ts";
 import type { Circle } from "./circle-types.ts";
@@ -27,7 +25,6 @@ export interface CircleHost {
   readonly app: AppTables;
   readonly parts: TeamParts;
   readonly options: TeamOptions;
-  readonly node: CircleNode;
   readonly list: CircleList;
 }
 
@@ -45,7 +42,7 @@ export function circleOf(standing: CircleStanding, host: CircleHost): Circle {
     watch: (onChange: () => void) => list.watchAccess(standing.id, onChange),
   };
 
-  return Object.freeze<Circle>({
+  const circle: Circle = {
     id: standing.id,
     name: standing.name,
     get tables() {
@@ -57,8 +54,6 @@ export function circleOf(standing: CircleStanding, host: CircleHost): Circle {
     remove: (person, { signal } = {}) => setPerson(standing, host, { person, isIn: false, signal }),
     clear: ({ signal } = {}) => clear(standing, host, signal),
     async notify(text, given = {}) {
-      checkOptions("notify", given, { to: "array?" });
-      checkOptionNames("notify", given, ["to"]);
       const chosen = given.to && idsOfPeople(given.to, parts.members);
       await notify(parts, [], text, async () => {
         await list.catchUp();
@@ -73,15 +68,26 @@ export function circleOf(standing: CircleStanding, host: CircleHost): Circle {
     get orphans() {
       return ownGroup().deleted.orphans;
     },
-  });
+  };
+  return Object.freeze(checkCalls("circle.", circle, CIRCLE_RULES));
 }
 
+const CIRCLE_RULES: CallRules<Circle> = {
+  rejecting: {
+    add: ["the person: string|object", { signal: "signal?" }],
+    remove: ["the person: string|object", { signal: "signal?" }],
+    clear: [{ signal: "signal?" }],
+    notify: [{ title: "string", body: "string?", url: "string?", tag: "string?" }, { to: "array?" }],
+  },
+  throwing: { activity: [{ table: "string?", id: "string?", limit: "number?" }] },
+};
+
 /** The group has no `previews`, so its rows stay in memory. */
-function newGroup(standing: CircleStanding, { app, parts, node }: CircleHost): TableGroup {
+function newGroup(standing: CircleStanding, { app, parts }: CircleHost): TableGroup {
   const { closed } = parts;
   const group = parts.addGroup({
     schemas: circleSchemasOf(app, standing.address),
-    client: node.client,
+    client: parts.tablesStore.client,
     // Node warns if one signal has many listeners.
     closed: AbortSignal.any([closed]),
     assertWritable: () => standing.assertInside(),
@@ -101,7 +107,7 @@ interface PersonChange {
 
 async function setPerson(
   { name }: CircleStanding,
-  { parts, node }: CircleHost,
+  { parts }: CircleHost,
   { person, isIn, signal }: PersonChange,
 ): Promise<Problem[]> {
   if (name === undefined)
@@ -112,20 +118,20 @@ async function setPerson(
   const word = typeof person === "string" ? person : idOfPerson(person, parts.members);
   // An admin who removes themselves must not overtake their own last writes.
   await parts.writer.flush();
-  const { warnings } = await node.call(
-    parts.store.operations.setCirclePerson({ name, person: word, isIn, signal }),
-  );
+  const { warnings } = await parts.store.operations.setCirclePerson({ name, person: word, isIn, signal });
   await parts.catchUp();
   return warnings;
 }
 
 async function clear(
   { address }: CircleStanding,
-  { parts, node }: CircleHost,
+  { parts }: CircleHost,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const request = { circle: messageOf(address) };
-  const cleared = parts.writer.flush().then(() => node.client.clearCircle(request, signal && { signal }));
+  const cleared = parts.writer
+    .flush()
+    .then(() => parts.tablesStore.client.clearCircle(request, signal && { signal }));
   await countAsUnsaved(parts, cleared);
   await parts.catchUp();
 }

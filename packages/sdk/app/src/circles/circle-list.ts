@@ -4,7 +4,6 @@
  * access, because only its rows show that a value has come before the note of its key.
  */
 import type { CircleInfo } from "@lattice/handle";
-import type { LatticeError } from "@lattice/model";
 import type { rowsV1 } from "@lattice/rows/client";
 import type { CircleAddress } from "@lattice/store/internal/circles";
 import type { LiveSource, Snapshot } from "@lattice/store/live";
@@ -12,13 +11,11 @@ import { LiveReads } from "../reading/live-reads.ts";
 import { storeClosed } from "../reading/store-closed.ts";
 import type { TeamParts } from "../team-parts.ts";
 import { addressOf, messageOf } from "./address.ts";
-import type { CircleNode } from "./circle-node.ts";
 
 export type InfoById = ReadonlyMap<string, CircleInfo>;
 
 export class CircleList implements LiveSource<Snapshot<InfoById>> {
   readonly #parts: TeamParts;
-  readonly #node: CircleNode;
   readonly #reads: LiveReads;
   readonly #list;
   /** A *doubtful* circle is one whose access depends on its rows. Each has a stream here, by its id, as has a watched one in use. */
@@ -28,15 +25,14 @@ export class CircleList implements LiveSource<Snapshot<InfoById>> {
   /** How many listeners the access of each circle has, by id. */
   readonly #watcherCounts = new Map<string, number>();
 
-  constructor(parts: TeamParts, node: CircleNode) {
+  constructor(parts: TeamParts) {
     this.#parts = parts;
-    this.#node = node;
-    this.#reads = new LiveReads(node.client, parts.closed);
+    this.#reads = new LiveReads(parts.tablesStore.client, parts.closed);
     this.#list = this.#reads.streamed<InfoById>({
       key: "circles",
       empty: new Map(),
       async run(show, signal) {
-        for await (const infos of node.stream(parts.store.watchCircles({ signal })))
+        for await (const infos of parts.store.watchCircles({ signal }))
           show(new Map(infos.map((info) => [info.id, info])));
         throw storeClosed();
       },
@@ -85,12 +81,6 @@ export class CircleList implements LiveSource<Snapshot<InfoById>> {
     return [...this.#streams.keys()];
   }
 
-  /** Set while the node cannot serve circles at all. */
-  get refusal(): LatticeError | undefined {
-    const { error } = this.read();
-    return error?.code === "unimplemented" ? error : undefined;
-  }
-
   /** Resolves when the values include all that the node has now, or have an error. */
   async catchUp(): Promise<void> {
     const before = this.doubtfulIds;
@@ -121,7 +111,8 @@ export class CircleList implements LiveSource<Snapshot<InfoById>> {
       key: id,
       empty: { state: "open", holders: [] },
       run: async (show, signal) => {
-        for await (const event of this.#node.client.followAccess(request, { signal })) show(event);
+        for await (const event of this.#parts.tablesStore.client.followAccess(request, { signal }))
+          show(event);
         throw storeClosed();
       },
     });

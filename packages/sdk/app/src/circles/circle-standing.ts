@@ -58,8 +58,6 @@ export class CircleStanding {
 
   /** Until the node has reported, only it can refuse. */
   assertInside(): void {
-    const { refusal } = this.#list;
-    if (refusal !== undefined) throw refusal;
     if (!this.#list.read().isReady || this.#info.isInside) return;
     const text =
       this.name === undefined

@@ -4,7 +4,7 @@
  *     node ──▶ list ──▶ standing, one for each circle ──▶ people, access, and whether a write is refused
  *     node ──▶ a group of tables, one for each circle in use ──▶ live queries, as for the team's own tables
  */
-import { advice, checkOptions, coded, LatticeError, reason, type Reason } from "@lattice/model";
+import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 import { addressProblem } from "@lattice/keyring/internal/circle-address";
 import type { CircleAddress } from "@lattice/store/internal/circles";
 import { liveOf, type Snapshot } from "@lattice/store/live";
@@ -19,7 +19,6 @@ import { circleSchemasOf, type AppTables } from "./circle-schema.ts";
 import { CircleStanding } from "./circle-standing.ts";
 import type { Circle, TeamCircles } from "./circle-types.ts";
 import { idsOfPeople } from "./find-people.ts";
-import { CircleNode } from "./circle-node.ts";
 
 const NOT_ENCRYPTED = reason`circles need an encrypted team: create one with a keeper's token, or ${advice("copy-encrypted", "make an encrypted copy")}`;
 
@@ -31,8 +30,7 @@ export function circlesOf(app: AppTables): NonNullable<TeamOptions["addCircles"]
 
 function addCircles(app: AppTables, parts: TeamParts, options: TeamOptions): TeamCircles {
   if (!parts.store.isEncrypted) return refusingCalls();
-  const node = new CircleNode(parts);
-  const circles = new OpenCircles({ app, parts, options, node, list: new CircleList(parts, node) });
+  const circles = new OpenCircles({ app, parts, options, list: new CircleList(parts) });
   parts.extension = circles;
   return circles.calls;
 }
@@ -65,7 +63,6 @@ class OpenCircles implements TeamExtension {
       return this.#checked(listOf([known.me().id, ...idsOfPeople(people, members)]));
     },
     circle: (name) => {
-      if (typeof name !== "string") throw invalid('circle needs a name as a string, such as "board"');
       return this.#checked({ name });
     },
     circles: liveOf({
@@ -73,10 +70,9 @@ class OpenCircles implements TeamExtension {
       watch: (onChange) => this.#host.list.watch(onChange),
     }),
     unlockCircles: async (options) => {
-      checkOptions("unlockCircles", options, { phrase: "string" });
-      const { node, parts } = this.#host;
+      const { parts } = this.#host;
       const { phrase, signal } = options;
-      const { warnings } = await node.call(parts.store.operations.unlockCircles({ phrase, signal }));
+      const { warnings } = await parts.store.operations.unlockCircles({ phrase, signal });
       await parts.catchUp();
       return warnings;
     },
@@ -99,8 +95,8 @@ class OpenCircles implements TeamExtension {
   }
 
   everyTable(): ReturnType<TeamExtension["everyTable"]> {
-    const { app, node } = this.#host;
-    return { client: node.client, schemas: circleSchemasOf(app) };
+    const { app, parts } = this.#host;
+    return { client: parts.tablesStore.client, schemas: circleSchemasOf(app) };
   }
 
   #checked(address: CircleAddress): Circle {

@@ -11,7 +11,7 @@
  * deletes those, so that the erasure covers them too, and then erases.
  */
 import type { Holding } from "@lattice/handle";
-import { advice, checkOptions, coded, LatticeError, reason, toHex } from "@lattice/model";
+import { advice, coded, LatticeError, reason, toHex } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { RECEIPTS_WAIT_MS } from "../limits.ts";
 import { heldSeq } from "../people/holders.ts";
@@ -25,7 +25,6 @@ export async function emptyTrash(
   parts: TeamParts,
   options: Parameters<Team["emptyTrash"]>[0] = {},
 ): Promise<void> {
-  checkOptions("emptyTrash", options, { force: "boolean?" });
   const { tablesStore } = parts;
   // The app's own last deletes must reach the node before the checks.
   await parts.flush();
@@ -99,7 +98,7 @@ async function namesOfLaggingDevices(
 ): Promise<string[]> {
   const { store, tablesStore } = parts;
   // With `wait: false`, this throws `unavailable` if nobody is reachable.
-  await tablesStore.synced({ wait: false, signal }).catch((cause: unknown) => {
+  await tablesStore.synced({ wait: false, withoutFiles: true, signal }).catch((cause: unknown) => {
     if (LatticeError.from(cause).code !== "unavailable") throw cause;
     const text = reason`no member or keeper is reachable, and the work of others on the deleted rows would be lost: try again when one is online, or ${FORCE}`;
     throw new LatticeError("unavailable", text, { cause });

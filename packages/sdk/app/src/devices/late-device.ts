@@ -24,7 +24,7 @@ export function lateDevice(load: () => Promise<Device>): Device {
     create: late("create"),
     newPhrase: late("newPhrase"),
     signOut: late("signOut"),
-    share: (type) => loaded?.share?.(type) ?? new LateShare(whenLoaded, type),
+    share: (type) => loaded?.share(type) ?? new LateShare(whenLoaded, type),
   };
 }
 
@@ -53,8 +53,12 @@ class LateShare extends Share {
     return new LateShare(this.#whenLoaded, type);
   }
 
-  protected async release(): Promise<void> {
+  override async firstSync(store: string): Promise<void> {
+    await (await this.#share).firstSync(store);
+  }
+
+  protected async release(store: string | undefined): Promise<void> {
     // A device that has failed to load has nothing to close.
-    await (await this.#share.catch(() => undefined))?.close();
+    await (await this.#share.catch(() => undefined))?.close(store);
   }
 }

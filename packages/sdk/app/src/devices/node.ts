@@ -16,11 +16,12 @@ import { lateDevice } from "./late-device.ts";
 import type { PlaceOptions } from "./place-options.ts";
 
 export { checkCircleTables } from "../circles/check-circle-tables.ts";
-export { warnOfUnknownOptions } from "./unknown-options.ts";
+
+export const CAN_LISTEN: boolean = true;
 
 /** Returns the device of an app that passes none. Only a page needs the app's store types here, to check its worker. */
 export async function defaultDevice(
-  { folder }: PlaceOptions,
+  { folder, listen }: PlaceOptions,
   _types?: readonly StoreType[],
 ): Promise<Device> {
   if (folder === undefined)
@@ -30,11 +31,11 @@ export async function defaultDevice(
     );
 
   const pathNow = anchored(folder);
-  return lateDevice(() => loadDevice(pathNow));
+  return lateDevice(() => loadDevice(pathNow, listen));
 }
 
 /** The *preview* is in the folder. Only the node writes it, because other programs share the folder. */
-export function previewPlace({ folder }: PlaceOptions): Previews | undefined {
+export function previewPlace({ folder, listen }: PlaceOptions): Previews | undefined {
   if (folder === undefined) return undefined;
   const pathNow = anchored(folder);
   return {
@@ -48,7 +49,7 @@ export function previewPlace({ folder }: PlaceOptions): Previews | undefined {
       // Devices of one folder share their node.
       keepClosingPreview(
         parts,
-        async (ids) => await ((await loadDevice(pathNow)) as LocalDevice).draftPreview(ids),
+        async (ids) => await ((await loadDevice(pathNow, listen)) as LocalDevice).draftPreview(ids),
       ),
   };
 }
@@ -56,7 +57,7 @@ export function previewPlace({ folder }: PlaceOptions): Previews | undefined {
 /** Programs take the first call of a subscriber for the current rows. So only `getSnapshot` has their preview. */
 export const SUBSCRIBERS_GET_PREVIEW: boolean = false;
 
-async function loadDevice(pathNow: () => string): Promise<Device> {
+async function loadDevice(pathNow: () => string, listen: PlaceOptions["listen"]): Promise<Device> {
   // A framework also bundles this file for its server, where the package need not be installed. The two comments in the
   // import keep its bundler from resolving the name.
   const { folderDevice } = await import(
@@ -67,7 +68,7 @@ async function loadDevice(pathNow: () => string): Promise<Device> {
       cause,
     });
   });
-  return folderDevice(pathNow());
+  return folderDevice(pathNow(), listen && { listen });
 }
 
 /**

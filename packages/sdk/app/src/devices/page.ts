@@ -93,8 +93,7 @@ export function previewPlace({ database = DEFAULT_DATABASE }: PlaceOptions): Pre
   };
 }
 
-/** A page has no network options to misplace, so its first visit does not load this check. */
-export function warnOfUnknownOptions(_options: object | undefined): void {}
+export const CAN_LISTEN: boolean = false;
 
 /** A page loads this check only with the other code of circles. So there, the app's first call reports a mistake. */
 export function checkCircleTables(_app: object): void {}

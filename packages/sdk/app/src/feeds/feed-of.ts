@@ -2,10 +2,10 @@
  * The public side of a *feed*: a live list that scrolls back, and keeps a bounded number of rows. `feedOf` is not a
  * method of a table, so that an app without feeds does not carry their code.
  */
-import { checkOptions } from "@lattice/model";
+import { checkOptions, type OptionRules } from "@lattice/model";
 import type { Live } from "@lattice/store/live";
 import { FEED_PAGE_SIZE_DEFAULT, FEED_ROW_COUNT_DEFAULT } from "../limits.ts";
-import { checkOptionNames, selectionOf } from "../reading/selection.ts";
+import { selectionOf } from "../reading/selection.ts";
 import type { Fields } from "../schema/fields.ts";
 import type { Query, Row } from "../schema/row-types.ts";
 import { invalid } from "../schema/table-schema.ts";
@@ -25,6 +25,13 @@ export interface FeedOptions<Own extends Fields> {
   /** Beyond this number, rows are dropped at the other end. It must be at least two pages. Default: 300. */
   readonly maxRows?: number | undefined;
 }
+
+const FEED_RULES: OptionRules<FeedOptions<Fields>> = {
+  where: "object?",
+  orderBy: "string|array?",
+  pageSize: "number?",
+  maxRows: "number?",
+};
 
 /** The rows of a feed, newest first, and the functions that move through it. These need no `this`. */
 export interface LiveFeed<Item> extends Live<readonly Item[], FeedSnapshot<Item>> {
@@ -67,8 +74,7 @@ export function feedOf<Own extends Fields>(
   const { schema, queries } = parts;
 
   const what = `a feed of ${schema.name}`;
-  checkOptions(what, options, { where: "object?", pageSize: "number?", maxRows: "number?" });
-  checkOptionNames(what, options, ["where", "orderBy", "pageSize", "maxRows"]);
+  checkOptions<unknown>(what, options, FEED_RULES);
   const { where, orderBy = "-$created", pageSize = FEED_PAGE_SIZE_DEFAULT } = options;
   const { maxRows = Math.max(FEED_ROW_COUNT_DEFAULT, 2 * pageSize) } = options;
   if (!Number.isSafeInteger(pageSize) || pageSize < 1)

@@ -47,7 +47,7 @@ export async function* readChanges(
   };
 
   // Like `list`, the first page includes the app's earlier writes.
-  await parts.writer.flush();
+  await (follow ? parts.writer.flush() : parts.whenReadable());
   parts.closed.throwIfAborted();
   for await (const event of group.options.client.changes(request, signal && { signal })) {
     yield pageOf(event);

@@ -1,8 +1,8 @@
 /** Implements `table.unread` and `table.changes`. It checks their input, and loads the rest at the first use. */
 import type { Device } from "@lattice/handle";
-import { checkOptions, retryableImport } from "@lattice/model";
+import { retryableImport } from "@lattice/model";
 import type { Live } from "@lattice/store/live";
-import { checkOptionNames, isScalar } from "../reading/selection.ts";
+import { isScalar } from "../reading/selection.ts";
 import { invalid } from "../schema/table-schema.ts";
 import type { TeamOptions } from "../team-options.ts";
 import type { NewsSource } from "./news-source.ts";
@@ -22,8 +22,6 @@ export function tableNews(source: NewsSource, { device, isForAccount }: TeamOpti
   return {
     unread(options: { readonly by?: string | undefined } = {}): LiveUnread {
       const what = `${schema.name}.unread`;
-      checkOptions(what, options, { by: "string?" });
-      checkOptionNames(what, options, ["by"]);
       if (options.by !== undefined && schema.queriedField(options.by).kind !== "value")
         throw invalid(`${what} cannot group by ${options.by}: name a plain field or a ref`);
       if (!isForAccount)
@@ -41,9 +39,6 @@ export function tableNews(source: NewsSource, { device, isForAccount }: TeamOpti
     },
 
     changes(options: ChangesOptions = {}): AsyncIterable<Changes> {
-      const what = `${schema.name}.changes`;
-      checkOptions(what, options, { since: "string?", follow: "boolean?" });
-      checkOptionNames(what, options, ["since", "follow", "signal"]);
       return (async function* () {
         yield* (await importChanges()).readChanges(source, options);
       })();

@@ -1,5 +1,4 @@
 /** Implements `team.notify`. From the call on, the team counts the notice as an unsaved write. */
-import { checkOptions } from "@lattice/model/check-options";
 import type { Person } from "../people/people.ts";
 import { invalid } from "../schema/table-schema.ts";
 import type { TeamParts } from "../team-parts.ts";
@@ -18,10 +17,7 @@ export async function notify(
   if (ids === false || !ids.every((id) => typeof id === "string"))
     throw invalid("notify needs an array of people, or of their ids or names");
   // The node checks the other fields.
-  checkOptions("notify", text, { title: "string" });
-  const { title, body, url, tag, ...others } = text;
-  const [unknown] = Object.keys(others);
-  if (unknown !== undefined) throw invalid(`a notice has no field "${unknown}": use title, body, url or tag`);
+  const { title, body, url, tag } = text;
 
   // The first step lets a transaction around this call end. `flush` then waits for its write too.
   const sent = Promise.resolve()

@@ -4,7 +4,6 @@ import { RetryingStream } from "@lattice/model/internal/retrying-stream";
 import { Watchers } from "@lattice/model/internal/watchers";
 import { RETRY_MS } from "../limits.ts";
 import type { People } from "../people/people.ts";
-import { invalid } from "../schema/table-schema.ts";
 import type { TeamParts } from "../team-parts.ts";
 import type { Team } from "../team.ts";
 import type { Notice } from "./notice-types.ts";
@@ -26,7 +25,7 @@ export function onNoticeOf(parts: TeamParts): Team["onNotice"] {
       for await (const info of tablesStore.watchNotices({ signal, cursor }))
         void parts.catchUp().then(() => report(info));
     },
-    // The team's status shows a failed store. A tab of an older release lacks the call, and a newer one may take over.
+    // The team's status shows a failed store.
     onError: () => undefined,
     retryMs: RETRY_MS,
   });
@@ -43,7 +42,6 @@ export function onNoticeOf(parts: TeamParts): Team["onNotice"] {
   });
 
   return (listener) => {
-    if (typeof listener !== "function") throw invalid("onNotice needs a function");
     const wrapper = async (notice: Notice): Promise<unknown> => listener(notice);
     listeners.add(wrapper);
     if (!isRunning) stream.restart();

@@ -5,7 +5,7 @@
  * Only the page can talk to the authenticator, so it gets the secret here. The node does the rest.
  */
 import { problemOf, type Problem } from "@lattice/handle";
-import { advice, advises, checkOptions, coded, LatticeError, reason, reasonOf } from "@lattice/model";
+import { advice, advises, coded, LatticeError, reason, reasonOf } from "@lattice/model";
 import type { AccountAccess } from "../account/account-access.ts";
 import type { Account } from "../account/account.ts";
 import { invalid } from "../schema/table-schema.ts";
@@ -27,7 +27,6 @@ export async function addPasskey(
   access: AccountAccess,
   options: Parameters<Account["addPasskey"]>[0] = {},
 ): Promise<Problem[]> {
-  checkOptions("addPasskey", options, { phrase: "string?", name: "string?" });
   const { phrase, name, signal } = options;
   const prompt = promptOf(access, signal);
   // All that can fail without the user comes before the dialog, so that no useless passkey is created.

@@ -80,13 +80,10 @@ export class Presence {
   #jsonOf(state: unknown): string {
     if (state === undefined) return NO_STATE;
     const verdict = validateToStore(this.#options.schema ?? ANYTHING, state);
-    if (verdict.problem !== undefined) throw invalid(`presence: ${verdict.problem}`);
+    if (verdict.problem !== undefined)
+      throw verdict.excess === "size" ? tooLarge() : invalid(`presence: ${verdict.problem}`);
     const json = verdict.value === undefined ? NO_STATE : JSON.stringify(verdict.value);
-    if (utf8(json).length > PRESENCE_BYTES_MAX)
-      throw new LatticeError(
-        "too-large",
-        `presence: a state may have at most ${PRESENCE_BYTES_MAX} bytes of JSON`,
-      );
+    if (utf8(json).length > PRESENCE_BYTES_MAX) throw tooLarge();
     return json;
   }
 
@@ -133,6 +130,13 @@ export class Presence {
     if (verdict.problem !== undefined || verdict.value === undefined) return undefined;
     return { id: `${member.key}/${client}`, member, state: verdict.value };
   }
+}
+
+function tooLarge(): LatticeError {
+  return new LatticeError(
+    "too-large",
+    `presence: a state may have at most ${PRESENCE_BYTES_MAX} bytes of JSON`,
+  );
 }
 
 function parseOrUndefined(json: string): unknown {

@@ -111,7 +111,7 @@ async function catchUp(
     const request = { tables: [...schemas.keys()], queries: [], since: fromHex(since)!, relations };
     const step = emptyStep();
 
-    for await (const event of tablesStore.client.followRelated(request, { signal })) {
+    for await (const event of tablesStore.client.follow(request, { signal })) {
       if (event.isGap) break;
       addToStep(step, event, { schemas, loading: [], find: () => undefined });
       if (event.position.length === 0) continue;

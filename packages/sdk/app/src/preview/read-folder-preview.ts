@@ -8,7 +8,7 @@
 import { parsePreview, type SavedPreview } from "./saved-preview.ts";
 
 /** Another release may have left stores that this one cannot open. A test compares this with `package.json`. */
-export const RELEASE = "0.6";
+export const RELEASE = "0.7";
 
 interface Index {
   readonly release: string;
@@ -38,7 +38,7 @@ export function readFolderPreview(folder: string, wanted: string | undefined): S
       const found = fs.statSync(path.join(folder, file), { bigint: true, throwIfNoEntry: false });
       return found ? `${found.ino} ${found.size} ${found.mtimeNs} ${found.ctimeNs}` : "";
     };
-    // The lock shows a node of release 0.5 that runs or has crashed, even if it has not written anything.
+    // The lock shows a node that runs or has crashed, even if it has not written anything.
     const stamps = Object.entries({ ...index.stamps, "lattice.lock": "" });
     if (stamps.some(([file, stamp]) => stampOf(file) !== stamp)) return undefined;
     fs.accessSync(folder, fs.constants.W_OK);

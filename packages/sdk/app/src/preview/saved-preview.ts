@@ -9,20 +9,19 @@
  *
  * A program has the same text in its folder, but saves it only once: see `closing-preview.ts`.
  */
-import type { Holding, MemberInfo, StoreHandle } from "@lattice/handle";
+import { HANDLE_VERSION, type Holding, type MemberInfo, type StoreHandle } from "@lattice/handle";
 import { fromHex, toHex } from "@lattice/model";
 import { later } from "@lattice/model/internal/later";
-import { allConditions, rowsV1 } from "@lattice/rows/client";
+import { rowsV1 } from "@lattice/rows/client";
 import { PREVIEW_LENGTH_MAX, PREVIEW_ROW_COUNT_MAX, PREVIEW_SAVE_MS, SPARE_ROW_COUNT } from "../limits.ts";
 import type { RowSlice, SavedSlice } from "../reading/row-slice.ts";
 import { sortsByLanguage } from "../reading/selection.ts";
 import { StoredRow } from "../reading/stored-row.ts";
-import { isPlainObject } from "../schema/validate.ts";
 import { fingerprint } from "./fingerprint.ts";
 
 export type SavedStore = Pick<StoreHandle<unknown>, "id" | "name" | "isEncrypted">;
 
-/** The stored JSON. Tabs of different releases read each other's previews. */
+/** The stored JSON. Only the version that has saved it reads it. */
 export interface SavedPreview {
   /** The team's root store. */
   readonly store: SavedStore;
@@ -33,14 +32,10 @@ export interface SavedPreview {
   readonly holdings: Holding[];
   /** The rows of each query, encoded and in hex. `keyOf` makes the keys. */
   readonly queries: Readonly<Record<string, readonly string[]>>;
-  /** The position of the rows, in hex. Release 0.4 saves neither this nor any extents. */
-  readonly position?: string;
-  /**
-   * The extent of each query that can continue from `position`. A release whose queries select or sort differently must
-   * rename this field, so that no release continues from rows that it would not have selected. Release 0.5,
-   * whose searches differ, calls it `extents`.
-   */
-  readonly extents2?: Readonly<Record<string, Extent>>;
+  /** The position of the rows, in hex. */
+  readonly position: string;
+  /** The extent of each query that can continue from `position`. */
+  readonly extents: Readonly<Record<string, Extent>>;
   /** Whether no live query would show these rows. `list` waits for the node anyway, so the start does too. */
   readonly isForListsOnly?: boolean;
 }
@@ -69,19 +64,19 @@ export interface PreviewPlace {
 }
 
 /** The state of an open team from which a preview is made. */
-interface TeamState extends Omit<SavedPreview, "queries" | "extents2"> {
+interface TeamState extends Omit<SavedPreview, "queries" | "extents"> {
   /** Undefined if the team cannot be read now. It then gets no preview. */
   readonly slices: readonly RowSlice[] | undefined;
 }
 
-/** A preview with another number is ignored. */
-const FORMAT = 1;
-
-/** A missing preview, or one that is not JSON of this format, gives undefined. The fields are not checked. */
+/**
+ * A missing preview, or one that is not JSON of this version, gives undefined. So a tab that cannot reach the node because
+ * of its version shows no rows, and takes no edits. The fields are not checked.
+ */
 export function parsePreview(text: string | null | undefined): SavedPreview | undefined {
   try {
     const saved = JSON.parse(text ?? "") as SavedPreview & { format: unknown };
-    return saved.format === FORMAT ? saved : undefined;
+    return saved.format === HANDLE_VERSION ? saved : undefined;
   } catch {
     return undefined;
   }
@@ -89,7 +84,7 @@ export function parsePreview(text: string | null | undefined): SavedPreview | un
 
 /** Returns the saved rows for the query of a new slice. Missing or damaged rows give undefined. */
 export function savedSlice(
-  { queries, position, extents2: extents }: SavedPreview,
+  { queries, position, extents }: SavedPreview,
   slice: RowSlice,
 ): SavedSlice | undefined {
   try {
@@ -100,7 +95,7 @@ export function savedSlice(
 
     // The slice continues only if the query has an extent, and the app's defaults have not changed since. Otherwise it
     // gets no position. It then shows the saved rows, but loads all of them again.
-    const { hasMore = false, defaults } = extents?.[key] ?? {};
+    const { hasMore = false, defaults } = extents[key] ?? {};
     const canContinue = defaults === slice.query.defaults && isPosition(position);
     return rows && { rows, hasMore, position: canContinue ? position : undefined };
   } catch {
@@ -140,14 +135,14 @@ export function encodePreview(team: TeamState): string | undefined {
 
   const { queries, extents } = encodeSlices(slices);
   return JSON.stringify({
-    format: FORMAT,
+    format: HANDLE_VERSION,
     store: savedStoreOf(store),
     tablesStore: savedStoreOf(tablesStore),
     members,
     holdings,
     queries,
     position,
-    extents2: extents,
+    extents,
     isForListsOnly,
   });
 }
@@ -183,8 +178,6 @@ function encodeSlices(slices: readonly RowSlice[]): {
 
     // An update of the browser can change the rules of a language, so such a query gets no extent and loads again.
     if (sortsByLanguage(slice.selection)) continue;
-    // The node may run in a tab of release 0.5, whose searches differ. So a search loads again too.
-    if (hasSearch(slice)) continue;
     // If rows are left out, the last saved row marks how far the slice is complete. Without any row there is no such
     // mark, so the query gets no extent and loads again.
     const hasMore = slice.hasMore || rows.length < slice.rows.length;
@@ -193,23 +186,17 @@ function encodeSlices(slices: readonly RowSlice[]): {
   return { queries, extents };
 }
 
-function hasSearch({ selection }: RowSlice): boolean {
-  return allConditions(selection.where).some(
-    ([, each]) => isPlainObject(each) && ("search" in each || "words" in each),
-  );
-}
-
 /** The argument is a whole handle, of which only these fields may be saved. */
 function savedStoreOf({ id, name, isEncrypted }: SavedStore): SavedStore {
   return { id, name, isEncrypted };
 }
 
 /** A team that has loaded no rows has an empty position. */
-function isPosition(hex: string | undefined): boolean {
-  return Boolean(fromHex(hex ?? "")?.length);
+function isPosition(hex: string): boolean {
+  return Boolean(fromHex(hex)?.length);
 }
 
-/** A hash, because the conditions may have a value that was erased. A key of another release only finds no rows. */
+/** A hash, because the conditions may have a value that was erased. */
 export function keyOf({ schema, selection }: RowSlice): string {
   return fingerprint(JSON.stringify([schema.storedName, selection]));
 }

@@ -1,6 +1,6 @@
 /** Implements `team.push` for one open team. The work for the whole device is in `DevicePush`. */
 import type { Device } from "@lattice/handle";
-import { checkOptions, LatticeError, utf8 } from "@lattice/model";
+import { LatticeError, utf8 } from "@lattice/model";
 import type { Snapshot } from "@lattice/store/live";
 import { shareOf } from "../account/device-calls.ts";
 import { FALLBACK_BYTES_MAX } from "./limits.ts";
@@ -124,7 +124,7 @@ export class PagePush {
       const keepers = await this.#parts.store.keepers();
       if (keepers.length === 0 || keepers.some(({ isOnline }) => isOnline)) await this.#askForOffer();
     } catch {
-      // `enable` reports the error, such as that of a leading tab of an older release.
+      // `enable` reports the error.
     }
   }
 
@@ -212,7 +212,6 @@ function unavailable(reason: PushReason): PushStatus {
 }
 
 function checkFallback(options: EnablePushOptions): void {
-  checkOptions("push.enable", options, { fallback: "string" });
   const { fallback } = options;
   if (fallback.trim() !== "" && utf8(fallback).length <= FALLBACK_BYTES_MAX) return;
   const text = `push.enable needs a fallback of 1 to ${FALLBACK_BYTES_MAX} bytes, such as "News in your club"`;

@@ -10,7 +10,6 @@ const TEXTS: Readonly<Record<PushReason, string>> = {
     'push needs the service worker of @lattice/vite: try it with "vite build" and "vite preview", without offline: false',
   denied: "notifications are not allowed for this site: allow them in the browser's settings",
   "no-keeper": "push needs a keeper, and this team has none: ask an admin to add one",
-  "keeper-too-old": "the team's keeper is too old for push: ask its operator to update it",
   "keeper-off": "the team's keeper sends no pushes: ask its operator to turn push on",
   "service-not-allowed":
     "the team's keeper does not post to this browser's push service: ask its operator to allow that host",

@@ -51,7 +51,7 @@ interface EnabledTeam extends SavedTeam {
 /** The errors of a round, by team. One team's failure does not stop the others. */
 export type Failures = Map<string, unknown>;
 
-const REFUSALS = ["service-not-allowed", "keeper-off", "keeper-too-old", "no-keeper"] as const;
+const REFUSALS = ["service-not-allowed", "keeper-off", "no-keeper"] as const;
 
 /** Returns the most hopeful of these answers of keepers, if all are refusals. */
 export function refusalIn(states: readonly string[]): SavedTeam["refusal"] {

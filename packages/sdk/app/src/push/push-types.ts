@@ -12,7 +12,6 @@ export type PushReason =
   /** The user has blocked notifications, and can allow them only in the browser's settings. */
   | "denied"
   | "no-keeper"
-  | "keeper-too-old"
   /** The keeper's operator has not turned push on. */
   | "keeper-off"
   /** The keeper does not post to this browser's push service. */

@@ -1,7 +1,7 @@
 /** Builds `team.push`. A first visit pays for this file, so all that can wait is in `page-push.ts`, which loads late. */
 import { hasPushMark } from "@lattice/browser/internal/push-mark";
 import type { Device } from "@lattice/handle";
-import { LatticeError, retryableImport } from "@lattice/model";
+import { checkCalls, LatticeError, retryableImport, type CallRules } from "@lattice/model";
 import { Listeners, liveOf, type Snapshot } from "@lattice/store/live";
 import type { TeamParts } from "../team-parts.ts";
 import type { PagePush } from "./page-push.ts";
@@ -35,7 +35,7 @@ export function teamPush(parts: TeamParts, device: Device): TeamPush {
     addEventListener("storage", loadIfEnabled, { signal: parts.closed });
   }
 
-  return {
+  const push: TeamPush = {
     async enable(options) {
       if (loaded) return await loaded.enable(options);
       // Safari asks only during the click, which is over when the code has loaded.
@@ -46,9 +46,14 @@ export function teamPush(parts: TeamParts, device: Device): TeamPush {
     status: liveOf({
       read: () => snapshot,
       watch(onChange) {
-        load().then((push) => push.followStatus(), onError);
+        load().then((late) => late.followStatus(), onError);
         return listeners.add(onChange);
       },
     }),
   };
+  const rules: CallRules<TeamPush> = {
+    rejecting: { enable: [{ fallback: "string" }], disable: [] },
+    throwing: {},
+  };
+  return checkCalls("push.", push, rules);
 }

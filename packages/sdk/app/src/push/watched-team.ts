@@ -61,7 +61,7 @@ export class WatchedTeam {
   }
 
   async #watch(events: TeamEvents): Promise<void> {
-    // A leading tab of an older release refuses this stream. The owner's checks then find the changes.
+    // If this stream fails, the owner's checks find the changes.
     this.#watchKeepers(events).catch(() => undefined);
     // A stream ends or fails if the store is deleted, which `isOut` then finds.
     await Promise.race([this.#watchMembers(events), this.#untilOut()]).catch(() => undefined);

@@ -13,10 +13,6 @@
  *                            └──────────────────────── refresh ────────────────────────┘
  *
  * An error, or a start without slices, leads to `idle`. `close` leads to `closed`, which is final.
- *
- * In a browser, the node may run in a tab of release 0.4, which lacks `followRelated`. Then only the slices
- * that need that method fail, until a newer tab takes over. Releases up to 0.5 also refuse an order by a language. Such
- * slices then sort their rows by themselves.
  */
 import { fromHex, LatticeError, toHex } from "@lattice/model";
 import { later } from "@lattice/model/internal/later";
@@ -30,7 +26,7 @@ import { storeClosed } from "./store-closed.ts";
 import type { StoredRow } from "./stored-row.ts";
 
 export interface FollowerOptions {
-  readonly client: Pick<Methods<RowsClient>, "follow" | "followRelated">;
+  readonly client: Pick<Methods<RowsClient>, "follow">;
   /** The refs that cascade. With them, the node reports the rows that a deleted parent hides as deleted. */
   readonly relations: rowsV1.Relation[];
   /** The position of the saved rows, in hex. */
@@ -43,14 +39,6 @@ export interface FollowerOptions {
   /** Runs after the slices have taken a step, after an error that queries show, and after a start without slices. */
   readonly onStep: () => void;
 }
-
-/**
- * `related` calls `followRelated`, and the others call `follow`. The two methods are the same, but release 0.4 lacks
- * the first, and so refuses a request that it would answer wrongly. `plain` is for an app without relations, while no
- * slice needs a newer node. `fallback` is for when the node has refused `followRelated`. It leaves out the relations,
- * and the slices that need a newer node.
- */
-type StreamKind = "plain" | "related" | "fallback";
 
 /** In hex, the empty position. It tells the node that the app has no rows to continue from. */
 const NO_POSITION = "";
@@ -66,11 +54,6 @@ export class Follower {
   readonly #waiters: (() => void)[] = [];
   #cancelRetry: (() => void) | undefined;
   #error: LatticeError | undefined;
-  /**
-   * The error with which the node has refused `followRelated`. It is set until a stream other than a `fallback` takes a
-   * step. Meanwhile it stays the same object, so that the snapshots of queries do not change.
-   */
-  #refusal: LatticeError | undefined;
 
   constructor(options: FollowerOptions) {
     this.#options = options;
@@ -89,11 +72,6 @@ export class Follower {
   /** Set while no slice can be kept current. */
   get error(): LatticeError | undefined {
     return this.#error;
-  }
-
-  /** Returns the error that a slice's query shows. A refusal concerns only the slices that need a newer node. */
-  errorOf(slice: RowSlice): LatticeError | undefined {
-    return this.#error ?? (this.#refusal && slice.needsNewNode ? this.#refusal : undefined);
   }
 
   add(slice: RowSlice): void {
@@ -193,52 +171,29 @@ export class Follower {
     const { signal } = this.#stream;
     this.#state = "loading";
     try {
-      const needsRelated =
-        this.#options.relations.length > 0 || this.slices.some(({ needsNewNode }) => needsNewNode);
-      if (needsRelated) await this.#followRelatedOrFallBack(signal);
-      else await this.#follow("plain", signal);
+      await this.#follow(signal);
     } catch (error) {
       // A stream that was aborted has been replaced or closed, so its error means nothing.
       if (!signal.aborted) this.#noteError(LatticeError.from(error));
     }
   }
 
-  async #followRelatedOrFallBack(signal: AbortSignal): Promise<void> {
-    try {
-      await this.#follow("related", signal);
-    } catch (caught) {
-      const error = LatticeError.from(caught);
-      if (error.code !== "unimplemented" || signal.aborted) throw error;
-      // Outside `loading`, the stream has worked until an older tab took over the node. A fallback can begin only in
-      // `loading`, so this starts a new run, which gets the same refusal in that state.
-      if (this.#state !== "loading") return this.refresh();
-
-      this.#refusal ??= error;
-      // The fallback will not keep the slices current that need a newer node, so those that have rows must drop them.
-      for (const slice of this.slices)
-        if (slice.needsNewNode && (slice.isLoaded || slice.saved)) slice.reset();
-      await this.#follow("fallback", signal);
-    }
-  }
-
   /** Reads one stream. It returns only if it is aborted, or has asked for the next stream. */
-  async #follow(kind: StreamKind, signal: AbortSignal): Promise<void> {
-    const isFallback = kind === "fallback";
+  async #follow(signal: AbortSignal): Promise<void> {
     let postponed = this.#slicesToPostpone();
-    const context = this.#contextOf(this.#servableSlices(isFallback), postponed);
+    const context = this.#contextOf(postponed);
     const request = {
       tables: [...context.schemas.keys()],
       queries: context.loading.map(({ query }) => query),
       since: fromHex(this.#position) ?? new Uint8Array(0),
-      relations: isFallback ? [] : this.#options.relations,
+      relations: this.#options.relations,
     };
-    const method = kind === "related" ? "followRelated" : "follow";
     // The first step is only known to have the writes from before the request, so later waiters need another
     // stream.
     let coveredWaiterCount = this.#waiters.length;
     let step = emptyStep();
 
-    for await (const event of this.#options.client[method](request, { signal })) {
+    for await (const event of this.#options.client.follow(request, { signal })) {
       if (signal.aborted) return;
       // A *gap* means that too much has changed to report, or that the node does not know the position.
       if (event.isGap) return this.#startOver();
@@ -259,9 +214,7 @@ export class Follower {
       for (const slice of postponed) slice.reset();
       postponed = [];
 
-      // The order matters: `#applyStep` skips some slices while `#refusal` is set, and it compares the position of
-      // saved rows with the old `#position`.
-      if (!isFallback) this.#refusal = undefined;
+      // The order matters: `#applyStep` compares the position of saved rows with the old `#position`.
       this.#applyStep(step, context.schemas);
       this.#position = toHex(event.position);
       this.#endStep(coveredWaiterCount);
@@ -284,21 +237,13 @@ export class Follower {
     return slices.some(isWatched) ? slices.filter((slice) => slice.isLoaded && !isWatched(slice)) : [];
   }
 
-  /**
-   * Returns the slices that the node can serve. `#follow` passes `isNodeOld` itself, because a `related` stream must
-   * ask for all slices even after a refusal, in case a newer tab has taken over.
-   */
-  #servableSlices(isNodeOld: boolean = this.#refusal !== undefined): RowSlice[] {
-    return this.slices.filter((slice) => !(isNodeOld && slice.needsNewNode));
-  }
-
-  #contextOf(slices: readonly RowSlice[], postponed: readonly RowSlice[]): StreamContext {
+  #contextOf(postponed: readonly RowSlice[]): StreamContext {
     const needsQuery = (slice: RowSlice): boolean =>
       slice.needsLoad && !this.#continuesFromSaved(slice) && !postponed.includes(slice);
     return {
       schemas: new Map([...this.#slicesBySchema.keys()].map((schema) => [schema.storedName, schema])),
       // The slices beyond the limit of a request load with the next stream.
-      loading: slices.filter(needsQuery).slice(0, QUERY_COUNT_MAX),
+      loading: this.slices.filter(needsQuery).slice(0, QUERY_COUNT_MAX),
       find: (schema, id) => this.find(schema, id),
     };
   }
@@ -317,7 +262,7 @@ export class Follower {
    * request has missed its changes, and so cannot continue.
    */
   #applyStep({ resultBySlice, changes }: Step, schemas: StreamContext["schemas"]): void {
-    for (const slice of this.#servableSlices())
+    for (const slice of this.slices)
       if (this.#continuesFromSaved(slice) && schemas.has(slice.schema.storedName))
         resultBySlice.set(slice, slice.saved!);
 
@@ -333,14 +278,9 @@ export class Follower {
   }
 
   #endStep(coveredWaiterCount: number): void {
-    if (this.#state === "loading") {
-      // A newer tab may have taken over between the refusal and the fallback's first step, and the stream would not
-      // show that. So the follower asks for `followRelated` again after a pause, for as long as it is refused.
-      if (this.#refusal) this.#refreshLater();
-      this.#state = "following";
-    }
+    if (this.#state === "loading") this.#state = "following";
 
-    const slices = this.#servableSlices();
+    const { slices } = this;
     // A query shows an own write on top of its slice, until the waiter for that write hides it. A slice without its
     // first rows does not have the write yet, so its query would lose it. Waiters therefore wait for all slices.
     const areAllLoaded = slices.every(({ isLoaded }) => isLoaded);
@@ -370,18 +310,9 @@ export class Follower {
     // The next stream is about to begin anyway.
     if (this.#state === "starting") return;
     this.#state = "idle";
-    // The app has checked its queries, so a node that calls one invalid is of an earlier release.
-    const changed =
-      error.code === "invalid-argument" ? this.slices.filter((slice) => slice.takeOverSorting()) : [];
-    if (changed.length > 0) return this.refresh();
-
-    if (error.code !== "closed") this.#refreshLater();
+    if (error.code !== "closed") this.#cancelRetry = later(RETRY_MS, () => this.refresh());
     // `retry` marks a temporary error. Queries do not show such an error, and waiters keep waiting.
     if (!error.retry) this.#notify(error, this.#waiters.splice(0));
-  }
-
-  #refreshLater(): void {
-    this.#cancelRetry = later(RETRY_MS, () => this.refresh());
   }
 
   #notify(error: LatticeError | undefined, waiters: readonly (() => void)[]): void {

@@ -20,14 +20,7 @@ import { SPARE_ROW_COUNT } from "../limits.ts";
 import type { People } from "../people/people.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
 import { isAfterKey, sortKeyOf } from "./sort-key.ts";
-import {
-  needsNewNode,
-  requestFieldsOf,
-  sortsByLanguage,
-  withDevices,
-  withTimeBound,
-  type Selection,
-} from "./selection.ts";
+import { requestFieldsOf, withDevices, type Selection } from "./selection.ts";
 import type { StoredRow } from "./stored-row.ts";
 
 /** The largest limit that a request can carry. */
@@ -51,7 +44,7 @@ export interface QueryResult {
   readonly rows: StoredRow[];
   /** Whether the limit has left rows out. */
   hasMore: boolean;
-  /** Whether the rows begin at the query's `after`. Releases up to 0.5 always begin with the first row. */
+  /** Whether the rows begin at the query's `after`. Saved rows never do. */
   isContinued?: boolean;
 }
 
@@ -74,10 +67,6 @@ export class RowSlice {
   #state: "empty" | "outdated" | "short" | "current" = "empty";
   #saved: SavedSlice | undefined;
   #version = 0;
-  /** Whether the slice loads all matching rows and sorts them, because the node cannot. */
-  #sortsByItself = false;
-  /** How many rows before `after` to allow for. It is zero unless the node has ignored `after`. */
-  #skippedCount = 0;
 
   constructor(schema: TableSchema, selection: Selection, isWatched = (): boolean => false) {
     this.schema = schema;
@@ -120,11 +109,6 @@ export class RowSlice {
     return this.#state !== "current";
   }
 
-  /** Whether a node of release 0.4 would refuse the query, or answer it wrongly. */
-  get needsNewNode(): boolean {
-    return needsNewNode(this.schema, this.#asked);
-  }
-
   /** Whether the node may have matching rows beyond the edge. */
   get hasMore(): boolean {
     return this.#edge !== undefined;
@@ -132,27 +116,17 @@ export class RowSlice {
 
   /** The query for the next load. */
   get query(): rowsV1.Query {
-    const selection = this.#skippedCount > 0 ? withTimeBound(this.selection) : this.selection;
-    const fields = requestFieldsOf(this.schema, selection);
-    if (this.#sortsByItself) return { ...fields, orderBy: [], limit: NO_LIMIT, after: "", knownCount: 0 };
     const { orderBy, after } = this.selection;
     const edge = this.#state === "short" ? this.#edge : undefined;
-    const limit = this.#wantedCount + this.#skippedCount;
+    const limit = this.#wantedCount;
     return {
-      ...fields,
+      ...requestFieldsOf(this.schema, this.selection),
       orderBy: [...orderBy],
-      // The limit includes the known rows, so a node that ignores `after` sends the whole slice.
+      // The limit includes the known rows.
       limit: limit > REQUEST_LIMIT_MAX ? NO_LIMIT : limit,
       after: JSON.stringify(edge ? sortKeyOf(edge, orderBy) : after) ?? "",
       knownCount: edge ? this.#rows.length : 0,
     };
-  }
-
-  /** Stops asking the node for an order by a language. Returns whether that changes the query. */
-  takeOverSorting(): boolean {
-    if (this.#sortsByItself || !sortsByLanguage(this.selection)) return false;
-    this.#sortsByItself = true;
-    return true;
   }
 
   get(id: string): StoredRow | undefined {
@@ -202,24 +176,8 @@ export class RowSlice {
 
   /** Takes the answer to `query`. The changes of the same step must follow, because they correct it. */
   take({ rows, hasMore, isContinued }: QueryResult): void {
-    if (this.#sortsByItself) {
-      const own = rows.filter((row) => this.#isAfterStart(row)).sort((a, b) => this.#compare(a, b));
-      this.load(own, hasMore);
-    } else if (isContinued && this.#state === "short") {
-      this.#append(rows, hasMore);
-    } else if (isContinued || this.selection.after === undefined) {
-      this.load(rows, hasMore);
-    } else {
-      this.#takeFromFirstRow(rows, hasMore);
-    }
-  }
-
-  /** Takes the answer of a node that has ignored `after`. If too few rows follow that, the next load asks for more. */
-  #takeFromFirstRow(rows: readonly StoredRow[], hasMore: boolean): void {
-    const own = rows.filter((row) => this.#isAfterStart(row));
-    const wanted = this.#wantedCount;
-    if (hasMore && own.length < wanted) this.#skippedCount = 2 * this.#skippedCount + wanted;
-    else this.load(own.slice(0, wanted), hasMore || own.length > wanted);
+    if (isContinued && this.#state === "short") this.#append(rows, hasMore);
+    else this.load(rows, hasMore);
   }
 
   #append(rows: readonly StoredRow[], hasMore: boolean): void {
@@ -309,10 +267,6 @@ export class RowSlice {
   }
 
   #isAfter(row: StoredRow, other: StoredRow): boolean {
-    return this.#compare(row, other) > 0;
-  }
-
-  #compare(a: StoredRow, b: StoredRow): number {
-    return compareRows(this.selection.orderBy, a.readToSort, b.readToSort);
+    return compareRows(this.selection.orderBy, row.readToSort, other.readToSort) > 0;
   }
 }

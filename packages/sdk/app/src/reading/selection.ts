@@ -39,7 +39,6 @@ export interface Selection {
 
 /** Every row has these, and a query can compare and sort by them. */
 export const BUILT_IN_FIELDS: readonly string[] = ["id", "$created", "$updated"];
-const QUERY_OPTIONS = ["where", "orderBy", "limit", "filter"];
 
 const isString = (value: unknown): boolean => typeof value === "string";
 /** Whether a value can be the bound of a range, as for `gt`. */
@@ -61,10 +60,12 @@ const OPERATORS = new Map<string, (operand: unknown) => boolean>([
 /** Throws `invalid-argument` if the query is invalid. */
 export function selectionOf(schema: TableSchema, query: Query<Fields>): Selection {
   const what = `a query of ${schema.name}`;
-  // The first check is for types, and the second for unknown names. `orderBy` can be a text or a list, so it is checked
-  // below.
-  checkOptions(what, query, { where: "object?", limit: "number?", filter: "function?" });
-  checkOptionNames(what, query, QUERY_OPTIONS);
+  checkOptions(what, query, {
+    where: "object?",
+    orderBy: "string|array?",
+    limit: "number?",
+    filter: "function?",
+  });
   const { where = {}, orderBy = "$created", limit } = query;
   if (limit !== undefined && !(Number.isSafeInteger(limit) && limit >= 0))
     throw invalid(`${what}: limit must be a whole number from 0 up, not ${limit}`);
@@ -91,25 +92,6 @@ function storedOrderTerm(schema: TableSchema, term: string): string {
   return term.replace(fieldOfOrderTerm(term), (name) => schema.storedField(name));
 }
 
-export function checkOptionNames(what: string, options: object, names: readonly string[]): void {
-  for (const name of Object.keys(options))
-    if (!names.includes(name)) throw invalid(`${what} has no option "${name}"; it has ${names.join(", ")}`);
-}
-
-/**
- * Whether a node of release 0.4 would refuse the query, or answer it wrongly. In a browser, the node may run in a tab
- * that still has that release. It lacks `$or`, `$author` and `words`. It also ignores a table's `relations`, through
- * which a deleted parent hides rows. `words` is sought only at the top level, because any `$or` counts already.
- */
-export function needsNewNode({ relations }: TableSchema, { where }: Selection): boolean {
-  return (
-    relations.length > 0 ||
-    "$or" in where ||
-    "$author" in where ||
-    Object.values(where).some((each) => isPlainObject(each) && "words" in each)
-  );
-}
-
 export function sortsByLanguage({ orderBy }: Selection): boolean {
   return orderBy.some((term) => orderTermOf(term).language);
 }
@@ -120,19 +102,6 @@ export function sortsByLanguage({ orderBy }: Selection): boolean {
  */
 export function withDevices(selection: Selection, people: People): Selection {
   return { ...selection, where: withAuthors(selection.where, (id) => people.authorsOf(id)) };
-}
-
-/**
- * Repeats `after` as a condition if the order begins with a time, for a node up to release 0.5, which ignores `after`.
- * Other fields may have values of several types, and a condition would leave some of those out.
- */
-export function withTimeBound(selection: Selection): Selection {
-  const { where, orderBy, after } = selection;
-  const { field, isReversed } = orderTermOf(orderBy[0] ?? "id");
-  const time = field === "$created" || field === "$updated" ? after?.[field] : undefined;
-  const hasRoom = !(field in where) && allConditions(where).length < CONDITION_COUNT_MAX;
-  if (typeof time !== "number" || !hasRoom) return selection;
-  return { ...selection, where: { ...where, [field]: isReversed ? { lte: time } : { gte: time } } };
 }
 
 /**

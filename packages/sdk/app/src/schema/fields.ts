@@ -5,10 +5,9 @@
  * The functions only return plain descriptions, which `TableSchema` checks later. The key `~lattice` says what each
  * describes, as `~standard` marks a Standard Schema.
  */
-import { LatticeError } from "@lattice/model";
-import { WRITE_RULES, type WriteRule } from "@lattice/rows/client";
+import { checkArguments } from "@lattice/model";
+import { type WriteRule } from "@lattice/rows/client";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import { isPlainObject } from "./validate.ts";
 
 /** A field of a table: a Standard Schema, or the result of `ref`, `order`, `setOf`, `richText` or `file`. */
 export type Field = StandardSchemaV1 | SetField | RichTextField | FileField;
@@ -88,11 +87,7 @@ export function table<const Own extends Fields>(
   options: TableOptions = {},
 ): TableDefinition<Own> {
   // A misspelled option must not leave the table open to every writer.
-  if (!hasOnlyOption(options, "write", WRITE_RULES))
-    throw new LatticeError(
-      "invalid-argument",
-      'the options of a table must be { write: "author" } or { write: "admins" }',
-    );
+  checkArguments("table", [fields as object, options], ["the fields: any?", { write: '"author"|"admins"?' }]);
   return { "~lattice": "table", fields, ...options };
 }
 
@@ -107,7 +102,8 @@ export function setOf<Element extends StandardSchemaV1<unknown, string | number 
 }
 
 /** Describes a field that is a Yjs document, which several people can edit at once. See {@link RichText}. */
-export function richText(): RichTextField {
+export function richText(...surplus: []): RichTextField {
+  checkArguments("richText", surplus, []);
   return { "~lattice": "text" };
 }
 
@@ -115,7 +111,8 @@ export function richText(): RichTextField {
  * Describes an optional field that holds a file of up to 1 GiB, with its name and type. Set it to the result of
  * `team.upload`.
  */
-export function file(): FileField {
+export function file(...surplus: []): FileField {
+  checkArguments("file", surplus, []);
   return { "~lattice": "file" };
 }
 
@@ -137,8 +134,7 @@ export function ref(
   table: string,
   options: RefOptions = {},
 ): RefField & { optional(): RefField<string | undefined> } {
-  if (!hasOnlyOption(options, "onDelete", ["cascade"]))
-    throw new LatticeError("invalid-argument", 'the options of a ref must be { onDelete: "cascade" }');
+  checkArguments("ref", [table, options], ["the table: string", { onDelete: '"cascade"?' }]);
   return {
     ...refTo<string>(table, "required"),
     ...options,
@@ -155,12 +151,4 @@ function refTo<Id>(table: string, need: "required" | "optional"): RefField<Id> {
     return { issues: [{ message: `expected the id of a row of ${table}` }] };
   };
   return { "~lattice": "ref", table, "~standard": { version: 1, vendor: "lattice", validate } };
-}
-
-/** Whether `options` has no key other than `name`, and that one is missing, undefined or one of `values`. */
-function hasOnlyOption(options: unknown, name: string, values: readonly unknown[]): boolean {
-  return (
-    isPlainObject(options) &&
-    Object.entries(options).every(([key, value]) => key === name && [...values, undefined].includes(value))
-  );
 }

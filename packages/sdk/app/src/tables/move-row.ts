@@ -5,6 +5,7 @@
  * list is which, and cannot make room between equal ones. This function has the whole list, and can do both. It is not
  * a method of a table, so that only the apps that use it load its code.
  */
+import { checkArguments } from "@lattice/model";
 import { rowsV1 } from "@lattice/rows/client";
 import { between } from "../schema/order.ts";
 import { invalid } from "../schema/table-schema.ts";
@@ -47,8 +48,14 @@ export interface MoveRowOptions<Row> {
 export function moveRow<Row extends Movable>(
   team: Pick<Team, "transaction">,
   row: Row,
-  { list, to, orderBy }: MoveRowOptions<Row>,
+  options: MoveRowOptions<Row>,
 ): Promise<void> {
+  checkArguments<[unknown, unknown, Record<keyof typeof options, unknown>]>(
+    "moveRow",
+    [team, row, options],
+    ["the team: object", "the row: object", { list: "array?", to: "any?", orderBy: "any?" }],
+  );
+  const { list, to, orderBy } = options;
   if (!Number.isInteger(to) || to < 0) throw invalid(`to must be an index of the list, not ${to}`);
   const { schema } = sourceOf(row);
   // A program without types may pass any order of a query.

@@ -69,7 +69,7 @@ export class QueryReader {
   read(slice: RowSlice): ListSnapshot {
     const { follower, people, holders, overlay } = this.#parts;
     const merged = overlay.over(slice);
-    const error = follower.errorOf(slice);
+    const { error } = follower;
     if (this.#isUnchanged(merged, error)) return this.#last;
 
     this.#last = this.#nextSnapshot(slice, merged.rows, error);

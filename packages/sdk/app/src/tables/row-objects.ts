@@ -8,6 +8,7 @@
  * data. The properties that start with `$`, and the rich texts, are getters of a prototype that all rows of the table
  * share. Each is computed at its first use, because `of` runs for every row of every query.
  */
+import { checkArguments } from "@lattice/model";
 import { authorIn, rowsV1 } from "@lattice/rows/client";
 import { storedFileOf } from "../content/stored-file.ts";
 import type { Texts } from "../content/texts.ts";
@@ -133,7 +134,10 @@ export class RowObjects {
       return (patch: unknown) => problemOfUpdate(schema, stored, patch);
     });
     this.#defineGetter("$delete", ({ stored }) => {
-      return () => writer.write(bareChange(schema, rowsV1.Change_Kind.DELETE, stored.id));
+      return (...given: []) => {
+        checkArguments("$delete", given, []);
+        return writer.write(bareChange(schema, rowsV1.Change_Kind.DELETE, stored.id));
+      };
     });
   }
 

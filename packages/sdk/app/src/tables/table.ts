@@ -3,23 +3,17 @@
  * opens.
  *
  * The functions here only check their input and pass it on. Writes go to the team's `Writer`, queries to the table's
- * `LiveQueries`, and totals and the trash to live values that the node computes. `list`, `get` and `count` flush the
- * writer before they read, so that they include the app's earlier writes.
+ * `LiveQueries`, and totals and the trash to live values that the node computes. `list`, `get` and `count` first wait
+ * for the app's earlier writes, and for the node's first sync.
  */
-import { LatticeError } from "@lattice/model";
+import { checkCalls, LatticeError, type CallRules } from "@lattice/model";
 import { authorIn, authorsId, newRowId, rowsV1, type RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
 import type { Live } from "@lattice/store/live";
 import type { DeletedRows } from "../deleting/deleted-rows.ts";
 import type { DeletedRow } from "../deleting/deleted-types.ts";
 import type { Changes, ChangesOptions, LiveUnread } from "../news/news-types.ts";
-import {
-  requestFieldsOf,
-  needsNewNode,
-  selectionOf,
-  withDevices,
-  type Selection,
-} from "../reading/selection.ts";
+import { requestFieldsOf, selectionOf, withDevices, type Selection } from "../reading/selection.ts";
 import type { Fields } from "../schema/fields.ts";
 import type {
   GroupName,
@@ -167,9 +161,10 @@ export type RowOf<
 > = Row<App["schema"]["tables"][Name]["fields"]>;
 
 export interface TableParts extends TotalsParts {
-  readonly client: Pick<Methods<RowsClient>, "count" | "countRelated" | "followTotals">;
+  readonly client: Pick<Methods<RowsClient>, "countRelated" | "followTotals">;
   readonly queries: LiveQueries;
   readonly writer: Writer;
+  readonly whenReadable: () => Promise<void>;
   readonly deleted: DeletedRows;
   readonly news: Pick<Table, "unread" | "changes">;
 }
@@ -178,7 +173,7 @@ export function tableOf(schema: TableSchema, parts: TableParts): Table {
   const { queries, writer, people, deleted } = parts;
   const ownId: Table["ownId"] = (name, person) =>
     schema.rule === "author" ? authorsId(person?.id ?? people.me().id, name) : name;
-  return Object.freeze<Table & { readonly [TABLE_SOURCE]: TableSource }>({
+  const table: Table & { readonly [TABLE_SOURCE]: TableSource } = {
     [TABLE_SOURCE]: { schema, queries, writer },
     name: schema.name,
     fields: Object.fromEntries(Array.from(schema.fields, ([name, { kind }]) => [name, kind])),
@@ -201,8 +196,28 @@ export function tableOf(schema: TableSchema, parts: TableParts): Table {
     list: (query = {}) => listRows(schema, query, parts),
     get: (id) => getRow(schema, id, parts),
     count: (where) => countRows(schema, where, parts),
-  });
+  };
+  return Object.freeze(checkCalls(`${schema.name}.`, table, TABLE_RULES));
 }
+
+/** The schema checks ids, rows and queries. A write throws, so that its transaction fails with it. */
+const TABLE_RULES: CallRules<Table, "insert" | "update" | "upsert" | "delete" | "restore"> = {
+  rejecting: { list: ["the query: object?"], get: ["the id: string"], count: ["the conditions: object?"] },
+  throwing: {
+    ownId: ["the name: string", "the person: object?"],
+    insert: ["the row: any?"],
+    update: ["the id: any?", "the patch: any?"],
+    upsert: ["the row: any?"],
+    delete: ["the id: any?"],
+    restore: ["the id: any?"],
+    trash: [{ limit: "number?" }],
+    query: ["the query: object?"],
+    row: ["the id: string"],
+    totals: [{ where: "object?", by: "string?", sum: "string?" }],
+    unread: [{ by: "string?" }],
+    changes: [{ since: "string?", follow: "boolean?", signal: "signal?" }],
+  },
+};
 
 /** The change for an insert or an upsert. Only an insert has a `defaultId`, for a row without an id. */
 function wholeRowChange(
@@ -230,12 +245,12 @@ async function listRows(
   parts: TableParts,
 ): Promise<readonly Row[]> {
   const selection = selectionOf(schema, query);
-  await parts.writer.flush();
+  await parts.whenReadable();
   return (await parts.queries.once(selection, query.filter)).value;
 }
 
 async function getRow(schema: TableSchema, id: string, parts: TableParts): Promise<Row | undefined> {
-  await parts.writer.flush();
+  await parts.whenReadable();
   const found = await parts.queries.once(selectionById(id), undefined);
   const [failed] = found.invalid;
   if (failed === undefined) return found.value[0];
@@ -250,7 +265,7 @@ async function countRows(
   where: Where<Fields> | undefined,
   parts: TableParts,
 ): Promise<number> {
-  const { client, writer, people, relations } = parts;
+  const { client, people, relations } = parts;
   // All other reads take `{ where }`, so this mistake is likely.
   if (Object.hasOwn(where ?? {}, "where") && !schema.fields.has("where"))
     throw invalid(
@@ -258,16 +273,13 @@ async function countRows(
     );
   const selection = selectionOf(schema, { where });
   const request = requestFieldsOf(schema, withDevices(selection, people));
-  await writer.flush();
-  // The node may run in a tab of release 0.4, which lacks `countRelated`. So that method is used only if the query
-  // needs it: for newer conditions such as `$or`, or to leave out the rows that a deleted parent hides.
-  if (!needsNewNode(schema, selection)) return (await client.count(request)).count;
+  await parts.whenReadable();
   return (await client.countRelated({ ...request, relations })).count;
 }
 
 function selectionById(id: string): Selection {
   // A program without types may pass anything, and an object would count as a condition.
-  return { where: { id: String(id) }, orderBy: [], limit: 1 };
+  return { where: { id }, orderBy: [], limit: 1 };
 }
 
 let lastIdMs = 0;

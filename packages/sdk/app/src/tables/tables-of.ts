@@ -13,10 +13,11 @@ export function tablesOf(
   options: TeamOptions,
 ): Readonly<Record<string, Table>> {
   const { client, schemas } = group.options;
+  const { writer, whenReadable } = parts;
   const tables = schemas.map((schema) => {
     const queries = group.queries.get(schema.storedName)!;
     const news = tableNews({ schema, group, parts }, options);
-    return tableOf(schema, { ...group, client, writer: parts.writer, queries, news });
+    return tableOf(schema, { ...group, client, writer, whenReadable, queries, news });
   });
   return tablesByName(tables);
 }

@@ -6,19 +6,12 @@
  * into one map. The total of such a group stays the same object while its numbers do, because frameworks compare by
  * identity.
  */
-import { checkOptions } from "@lattice/model";
 import type { RowsClient, rowsV1 } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
 import type { Live } from "@lattice/store/live";
 import type { People } from "../people/people.ts";
 import type { LiveReads } from "../reading/live-reads.ts";
-import {
-  checkComparable,
-  checkOptionNames,
-  requestFieldsOf,
-  selectionOf,
-  withDevices,
-} from "../reading/selection.ts";
+import { checkComparable, requestFieldsOf, selectionOf, withDevices } from "../reading/selection.ts";
 import { storeClosed } from "../reading/store-closed.ts";
 import type { Fields } from "../schema/fields.ts";
 import type { Total, Where } from "../schema/row-types.ts";
@@ -53,7 +46,7 @@ export function totalsOf(
   parts: TotalsParts,
 ): Live<Groups | Total> {
   const what = `${schema.name}.totals`;
-  checkTotalsOptions(schema, what, options);
+  checkTotalsOptions(schema, options);
   const by = schema.storedField(options.by ?? NO_FIELD);
   const sum = schema.storedField(options.sum ?? NO_FIELD);
   // Totals have no order. The two fields are put into `orderBy` for two side effects: they become part of `key` below,
@@ -96,9 +89,7 @@ export function totalsOf(
   });
 }
 
-function checkTotalsOptions(schema: TableSchema, what: string, options: TotalsOptions): void {
-  checkOptions(what, options, { by: "string?", sum: "string?" });
-  checkOptionNames(what, options, ["where", "by", "sum"]);
+function checkTotalsOptions(schema: TableSchema, options: TotalsOptions): void {
   // `$author` is not a field of the schema, but rows can be grouped by it.
   if (options.by !== undefined && options.by !== "$author")
     checkComparable(schema, options.by, ["value", "set"]);

@@ -7,6 +7,8 @@ import type { Live } from "@lattice/store/live";
 
 /** A team's store of a type from `defineJsonStore`. It is a live value, which has the result of the type's `read`. */
 export interface JsonStore<Op, Value, Queries extends JsonQueries = {}> extends Live<Value> {
+  /** Resolves to the value. In Node, it first waits for the writes of a reachable peer, as `submit` and `query` do. */
+  readonly ready: () => Promise<Value>;
   /** Writes an operation. Resolves when it is on this device's disk, and all live values show it. */
   readonly submit: (op: Op) => Promise<JsonReceipt<Queries>>;
   /** Returns the result of one of the type's `queries`. It includes this app's earlier writes. */

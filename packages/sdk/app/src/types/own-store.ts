@@ -7,7 +7,7 @@
  * their `submit` fails with `unavailable`.
  */
 import type { StoreHandle } from "@lattice/handle";
-import { LatticeError } from "@lattice/model";
+import { checkCalls, LatticeError } from "@lattice/model";
 import {
   jsonClient,
   type JsonClient,
@@ -22,10 +22,14 @@ import { SharedValues } from "./shared-values.ts";
 
 type Client = TypedJsonClient<object, unknown, JsonQueries>;
 
+/** The type checks the operation and the query, and has better words for them. */
+const QUERY = ["the name: any?", "the arguments: any?"];
+const RULES = { rejecting: { submit: ["the operation: any?"], query: QUERY }, throwing: { live: QUERY } };
+
 /** What the store needs of its team. */
 export interface OwnStoreHost {
   /** The team's root store. */
-  readonly store: Pick<StoreHandle<unknown>, "child">;
+  readonly store: Pick<StoreHandle<unknown>, "child" | "firstSync">;
   /** Aborts when the team closes. */
   readonly closed: AbortSignal;
   /** Counts a write as unsaved in the team's status, until the returned function is called. */
@@ -42,6 +46,10 @@ export class OwnStore {
   /** Set while the store is opening or open. A failure clears it. */
   #opening: Promise<StoreHandle<JsonClient>> | undefined;
   #isOpen = false;
+  /** Set while `ready` waits, because each call must return the same promise then. */
+  #whenReady: Promise<unknown> | undefined;
+  /** Whether the value has been loaded after the node's first sync. */
+  #isSynced = false;
   readonly api: JsonStore<object, unknown, JsonQueries>;
 
   constructor(type: JsonStoreType, host: OwnStoreHost) {
@@ -57,11 +65,19 @@ export class OwnStore {
       closed: host.closed,
     });
     this.#liveQueries = new SharedValues(host.closed);
+    const live = liveOf(this.#value);
     this.api = Object.freeze({
-      ...liveOf(this.#value),
-      submit: (op: object) => this.#submit(op),
-      query: (name: string, args: unknown) => this.#query(name, args),
-      live: (name: string, args: unknown) => this.#live(name, args),
+      ...live,
+      ready: () => (this.#whenReady ??= this.#ready(live).finally(() => (this.#whenReady = undefined))),
+      ...checkCalls(
+        "",
+        {
+          submit: (op: object) => this.#submit(op),
+          query: (name: string, args: unknown) => this.#query(name, args),
+          live: (name: string, args: unknown) => this.#live(name, args),
+        },
+        RULES,
+      ),
     });
   }
 
@@ -115,6 +131,28 @@ export class OwnStore {
       });
   }
 
+  /** Opens the store for an awaited call. Only the root's first sync can show that an admin has created it meanwhile. */
+  async #openSynced(): Promise<StoreHandle<JsonClient>> {
+    await this.#host.store.firstSync();
+    return await this.open();
+  }
+
+  /** This is the only awaited read of the value, so it waits as a query does. Subscribers do not wait. */
+  async #ready(live: Live<unknown>): Promise<unknown> {
+    if (!this.#isSynced) {
+      await this.#host.store.firstSync();
+      // The value reports a store that fails to open, and shows a missing one as empty.
+      const synced = this.open().then(
+        (handle) => handle.firstSync(),
+        () => undefined,
+      );
+      await Promise.all([live.ready(), synced]);
+      await refreshed(this.#value);
+      this.#isSynced = true;
+    }
+    return await live.ready();
+  }
+
   async #client(): Promise<Client> {
     return jsonClient<object, unknown, JsonQueries>(this.#type, (await this.open()).client);
   }
@@ -123,7 +161,7 @@ export class OwnStore {
     // The caller may change `op` while the store opens.
     const request = this.#type.json.encode(op);
     const noteSaved = this.#host.noteUnsaved();
-    const write = this.open()
+    const write = this.#openSynced()
       .then(({ client }): Promise<{ id?: string }> => client.submit(request))
       .finally(noteSaved);
 
@@ -139,6 +177,7 @@ export class OwnStore {
     const args: unknown = JSON.parse(this.#type.json.encodeArgs(name, given).args);
     await this.save();
     try {
+      await this.#openSynced();
       return await (await this.#client()).query(name, args, { signal: this.#host.closed });
     } catch (error) {
       if (isMissing(error)) return this.#type.json.emptyResult(name, args);

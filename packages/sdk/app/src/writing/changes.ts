@@ -7,7 +7,7 @@
  * `storedAs`.
  */
 import { kindOf, LatticeError, sizeText, utf8 } from "@lattice/model";
-import { checkRowId, rowsV1, VALUE_BYTES_MAX, type Json } from "@lattice/rows/client";
+import { checkRowId, rowsV1, VALUE_BYTES_MAX, VALUE_DEPTH_MAX, type Json } from "@lattice/rows/client";
 import { fileFieldOf } from "../content/stored-file.ts";
 import { invalid, type TableSchema, type Validated } from "../schema/table-schema.ts";
 import { isPlainObject, validateToStore } from "../schema/validate.ts";
@@ -85,8 +85,11 @@ class FieldWriter {
    * is the id of another row. It is also listed in the change, so that the node checks that this row exists.
    */
   checkValue({ schema, refersTo }: Validated, given: unknown): Json | undefined {
-    const verdict = validateToStore(schema, given);
-    if (verdict.problem !== undefined) return this.refuse(verdict.problem);
+    const verdict = validateToStore(schema, given, VALUE_DEPTH_MAX);
+    if (verdict.problem !== undefined)
+      return verdict.excess === "size"
+        ? this.#refuseSize("the value")
+        : this.refuse(verdict.problem, verdict.excess && "too-large");
     const { value } = verdict;
     if (value === undefined) return undefined;
 
@@ -141,11 +144,14 @@ class FieldWriter {
     if (!mayBeLarge) return;
 
     const bytes = utf8(JSON.stringify(value)).length;
-    if (bytes > VALUE_BYTES_MAX)
-      this.refuse(
-        `${sizeText(bytes)} is over the limit of ${sizeText(VALUE_BYTES_MAX)}: use file() or richText()`,
-        "too-large",
-      );
+    if (bytes > VALUE_BYTES_MAX) this.#refuseSize(sizeText(bytes));
+  }
+
+  #refuseSize(what: string): never {
+    return this.refuse(
+      `${what} is over the limit of ${sizeText(VALUE_BYTES_MAX)}: use file() or richText()`,
+      "too-large",
+    );
   }
 
   #encodeElement(value: unknown): string {

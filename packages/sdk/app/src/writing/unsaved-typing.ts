@@ -5,8 +5,7 @@
  * `localStorage` is synchronous. So the page leaves its unsaved typing there, and the next page that opens the team
  * writes it. Each of these writes is harmless if it has happened already.
  *
- * The typing of circles waits there unsealed, in the profile that also has the device's key. Its changes have open names,
- * which release 0.5 refuses. So a page of that release drops them, and never stores them unsealed.
+ * The typing of circles waits there unsealed, in the profile that also has the device's key.
  */
 import { fromHex, LatticeError, toHex } from "@lattice/model";
 import { rowsV1, type RowsClient } from "@lattice/rows/client";

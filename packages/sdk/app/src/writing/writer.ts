@@ -23,17 +23,13 @@ const Kind = rowsV1.Change_Kind;
 
 type FieldValues = Readonly<Record<string, Json>>;
 
-interface Destination {
-  readonly client: Pick<Methods<RowsClient>, "write" | "writeRelated">;
-  /**
-   * The refs of the schema that *cascade*: deleting a parent row also hides the rows that refer to it. The store does
-   * not know them, so each write names them.
-   */
-  readonly relations: rowsV1.Relation[];
-}
-
 export interface WriterOptions {
-  readonly destinationOf: (changes: readonly rowsV1.Change[]) => Destination;
+  readonly client: Pick<Methods<RowsClient>, "write">;
+  /**
+   * Returns the refs of the schema that *cascade*: deleting a parent row also hides the rows that refer to it. The store
+   * does not know them, so each write names them.
+   */
+  readonly relationsOf: (changes: readonly rowsV1.Change[]) => rowsV1.Relation[];
   /** Throws if this device may not write the change now. */
   readonly assertWritable: (change: rowsV1.Change) => void;
   /** Makes live queries show a change, and returns a function that hides it again. */
@@ -114,7 +110,7 @@ export class Writer {
     return this.transaction(() => {
       // The promise of the transaction reports the outcome.
       void this.write(update);
-      // A conditional update without fields writes nothing, on a node of any release.
+      // A conditional update without fields writes nothing.
       this.#transaction!.fallbackInverse = [rowsV1.Change.create({ table, id, expected: {} })];
     });
   }
@@ -297,14 +293,9 @@ export class Writer {
     changes: rowsV1.Change[],
     { mayWaitForFiles }: { readonly mayWaitForFiles: boolean },
   ): Promise<rowsV1.WriteReply> {
-    const { client, relations } = this.#options.destinationOf(changes);
-    const deletesParent = changes.some(
-      ({ kind, table }) => kind === Kind.DELETE && relations.some(({ parent }) => parent === table),
-    );
-    // A node in a tab of release 0.4 lacks `writeRelated`, and ignores the relations in `write`. Only the delete of a
-    // parent must fail there. A restore needs them too, but only to make its undo spare new rows below it.
-    const send = (): Promise<rowsV1.WriteReply> =>
-      deletesParent ? client.writeRelated({ changes, relations }) : client.write({ changes, relations });
+    const { client, relationsOf } = this.#options;
+    const relations = relationsOf(changes);
+    const send = (): Promise<rowsV1.WriteReply> => client.write({ changes, relations });
 
     // Without a barrier, the request leaves at once, and the node takes requests in their order.
     const reply = this.#barrier?.then(send) ?? send();

@@ -9,8 +9,8 @@ import { MESH_OPTIONS } from "../mesh-app.ts";
 import { watched } from "../tracker.ts";
 import { clubTables, texts } from "./club.ts";
 
-function meshApps(options: { firstLevel?: number } = {}) {
-  const mesh = new Mesh({ ...MESH_OPTIONS, ...options });
+function meshApps() {
+  const mesh = new Mesh(MESH_OPTIONS);
   onTestFinished(() => mesh[Symbol.asyncDispose]());
   async function appOf(name: string) {
     const node = await mesh.node(name);
@@ -243,16 +243,4 @@ it("asks a new device for the phrase, which opens the past", async () => {
   expect(await phone.unlockCircles({ phrase })).toEqual([]);
 
   expect([texts(notes.now()), (await board.access.ready()).state]).toEqual([["Agenda"], "open"]);
-});
-
-it("asks for an upgrade in a team below level 4", async () => {
-  const { mesh, appOf } = meshApps({ firstLevel: 3 });
-  const keeper = mesh.keeper();
-  keeper.start();
-  const ann = await (await appOf("ann")).create({ name: "club", token: keeper.token() });
-  const ben = await (await appOf("ben")).join(await ann.invite());
-  await ann.synced();
-
-  await expect(ann.circle("board").add("ann")).rejects.toThrow(/level 4/);
-  await expect(ben.circleWith(["ann"]).tables.notes.insert({ text: "Hello" })).rejects.toThrow(/level 4/);
 });

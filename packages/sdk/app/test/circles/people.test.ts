@@ -49,7 +49,7 @@ it("refuses people and names that make no circle", async () => {
   expect(() => ann.circleWith(["ann"])).toThrow(/at least two people/);
   expect(() => ann.circleWith(["benn"])).toThrow(/no person "benn"; did you mean "ben"/);
   expect(() => ann.circleWith(["ab".repeat(32)])).toThrow(/the team has no person/);
-  expect(() => ann.circleWith("ben" as never)).toThrow(/needs an array/);
+  expect(() => ann.circleWith("ben" as never)).toThrow(/must be an array/);
   expect(() => ann.circleWith([undefined as never])).toThrow(/needs a person/);
   expect(() => ann.circle("")).toThrow(/1 to 64 bytes/);
   await expect(ann.circleWith(["ben"]).add("cara")).rejects.toThrow(/never change/);

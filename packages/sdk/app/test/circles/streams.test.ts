@@ -67,40 +67,6 @@ it("asks only for the status to list circles with their people and access, and w
   expect(calls.filter((call) => call.includes("board"))).toEqual([]);
 });
 
-it("explains the refusals of a node of release 0.5, keeps the team working, and recovers", async () => {
-  let isOld = true;
-  const open = await closedTeam((call) => {
-    if (!isOld) return;
-    if (/Circle|FollowAccess/.test(call)) throw new LatticeError("unimplemented", "there is no such call");
-    if (hasOpenName(call)) throw new LatticeError("invalid-argument", "the name has control characters");
-  });
-  const team = await open();
-  const board = team.circle("board");
-  const { notes } = board.tables;
-  const explained = { code: "unimplemented", message: expect.stringMatching(/reload or close/) };
-  const lives = [notes.query(), notes.totals(), notes.trash(), board.access, board.people, team.circles];
-  for (const live of lives) onTestFinished(live.subscribe(() => undefined));
-  const events = await watched(team.tables.events.query());
-
-  for (const live of lives) await expect(live.ready()).rejects.toMatchObject(explained);
-  for (const call of [
-    notes.list,
-    notes.count,
-    board.clear,
-    () => board.add("ann"),
-    async () => await notes.insert({ text: "No" }),
-  ])
-    await expect(call()).rejects.toMatchObject(explained);
-  await team.tables.events.insert({ title: "Fair" });
-  await team.flush();
-  expect(titles(events.now())).toEqual(["Fair"]);
-
-  isOld = false;
-  await until(() => lives.every((live) => live.getSnapshot().error === undefined));
-  await notes.insert({ text: "Budget" });
-  expect(texts(await notes.query().ready())).toEqual(["Agenda", "Budget"]);
-});
-
 it("keeps the team's queries current while one circle fails", async () => {
   const open = await closedTeam((call) => {
     if (hasOpenName(call)) throw new LatticeError("failed-precondition", "this circle is broken");

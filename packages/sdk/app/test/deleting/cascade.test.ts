@@ -1,8 +1,7 @@
 import { rowsV1 } from "@lattice/rows/client";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
-import { until } from "../../../../../test/harness/until.ts";
-import { defineApp, LatticeError, ref, setOf, storedAs, table, type Team } from "../../src/index.ts";
+import { defineApp, ref, setOf, storedAs, table, type Team } from "../../src/index.ts";
 import { inMemory } from "../../src/memory.ts";
 import { teamOver } from "../../src/open-team.ts";
 import { parsePreview, type SavedPreview } from "../../src/preview/saved-preview.ts";
@@ -183,38 +182,10 @@ describe("a ref that cascades", () => {
     expect([titles(live.getSnapshot().value), titles(await live.ready())]).toEqual([["a", "b"], ["b"]]);
   });
 
-  it("fails only what an older leading tab cannot do, until a newer one leads", async () => {
-    const { ann } = await scene();
-    const refuse = (): never => {
-      throw new LatticeError("unimplemented", "reload all tabs");
-    };
-    const client = { ...ann.tablesStore.client, followRelated: refuse, writeRelated: refuse };
-    const tablesStore = new Proxy(ann.tablesStore, {
-      get(target, name): unknown {
-        const value: unknown = name === "client" ? client : Reflect.get(target, name);
-        return typeof value === "function" ? value.bind(target) : value;
-      },
-    });
-    const {
-      tables: { columns, cards },
-      flush,
-    } = await tabOf({ store: ann.store, tablesStore });
-    for (const call of [
-      cards.query().ready,
-      () => columns.list({ where: { title: { words: "a" } } }),
-      () => columns.delete("a"),
-    ])
-      await expect(call()).rejects.toMatchObject({ code: "unimplemented" });
-    const all = await watched(columns.query());
-    await columns.insert({ title: "c" });
-    await flush();
-    expect(titles(all.now())).toEqual(["a", "b", "c"]);
-    Object.assign(client, ann.tablesStore.client);
-    await until(async () => expect(titles(await cards.query().ready())).toEqual(["a", "b"]));
-  });
-
   it("is checked where it is defined", () => {
-    expect(() => ref("a", { onDelete: "restrict" as never })).toThrow('{ onDelete: "cascade" }');
+    expect(() => ref("a", { onDelete: "restrict" as never })).toThrow(
+      /^ref(: onDelete must be "cascade"| has no option| needs an object)/,
+    );
     expect(() => defineApp({ tables: { a: table({ b: setOf(ref("a", cascade)) }) } })).toThrow(
       "a.b: a ref in a set cannot cascade",
     );

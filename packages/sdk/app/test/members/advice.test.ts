@@ -87,7 +87,10 @@ it("advises destroying a team that a thief has created, and tells it from one of
   await world.mesh.pass(1_000);
   const since = Math.floor(world.mesh.clock.now());
   await world.mesh.pass(1_000);
-  await world.mesh.device("phone").client.node.createTeam({ name: "flat", keeper: world.keeper.token() });
+  const thief = world.mesh.device("phone");
+  await thief.client.node.createTeam({ name: "decoy", keeper: world.keeper.token() });
+  // The API refuses a name that is taken, but a thief's program need not.
+  await thief.node.open("decoy").submitSystem({ oneofKind: "setName", setName: { name: "flat" } });
   await world.mesh.pass(3_000);
   const tablet = await world.start("tablet");
   await tablet.recover({ phrase });

@@ -51,13 +51,13 @@ it("a join and a recovery report the snapshot, then the later writes, and are do
   }
 });
 
-it("a join reports its stages if the node cannot say more, like that of an older tab", async () => {
+it("a join reports its stages if the node cannot say more", async () => {
   await using world = scene();
   const team = await (await world.start("ann")).found("flat");
   const invite = await team.invite({ page: undefined });
   const ben = await world.start("ben");
   vi.spyOn(ben.node.pruning, "progress").mockImplementation(() => {
-    throw new Error("no such call");
+    throw new Error("broken");
   });
   const reports = await reportsOf((onProgress) => ben.join(invite, { onProgress }));
   expect([...new Set(reports.map(({ stage }) => stage))]).toEqual([

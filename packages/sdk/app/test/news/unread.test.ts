@@ -1,12 +1,11 @@
-import { LatticeError } from "@lattice/model";
-import { expect, expectTypeOf, it, onTestFinished, vi } from "vitest";
+import { expect, expectTypeOf, it, onTestFinished } from "vitest";
 import { z } from "zod";
 import { failureOf } from "../../../../../test/harness/failure-of.ts";
 import { until } from "../../../../../test/harness/until.ts";
 import { defineApp, setOf, table } from "../../src/index.ts";
 import { inMemory } from "../../src/memory.ts";
 import { valueWhen, watched } from "../tracker.ts";
-import { chatScene, deliver, pagesOf, tables, unreadIds, write, type Chat } from "./chat-scene.ts";
+import { chatScene, deliver, tables, unreadIds, write, type Chat } from "./chat-scene.ts";
 
 const chat = defineApp({ tables, account: {} });
 const unreadOf = (team: Chat) => team.tables.messages.unread({ by: "room" });
@@ -185,26 +184,6 @@ it("fails on a device without an account, until it has one", async () => {
   await ben.app.account.save({ force: true });
   await valueWhen(unread, ({ total }) => total === 1);
   expect(unread.getSnapshot().error).toBeUndefined();
-});
-
-it("fails while a tab of an old release runs the node, and recovers when that has gone", async () => {
-  const { ann, join } = await chatScene();
-  const ben = await join("ben");
-  await write(ann.team, "hall1");
-  const old = (): never => {
-    throw new LatticeError("unimplemented", "the node lacks this method");
-  };
-  const { client } = ben.team.tablesStore;
-  const spies = [vi.spyOn(client, "followUnread"), vi.spyOn(client, "changes")];
-  for (const spy of spies) spy.mockImplementation(old);
-  const unread = unreadOf(ben.team);
-  onTestFinished(unread.subscribe(() => undefined));
-  expect(await failureOf(unread.ready())).toMatchObject({ code: "unimplemented" });
-  expect(await failureOf(pagesOf(ben.team.tables.messages.changes()))).toMatchObject({
-    code: "unimplemented",
-  });
-  for (const spy of spies) spy.mockRestore();
-  await valueWhen(unread, ({ total }) => total === 1);
 });
 
 it("refuses mistakes at once", async () => {

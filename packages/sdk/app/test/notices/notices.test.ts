@@ -145,15 +145,15 @@ describe("team.notify", () => {
       [["ben", "bem"], { title }, 'cannot notify "bem": no such member; did you mean "ben"?'],
       [["ben"], "hello", "notify needs an object with options such as { title }, not a string"],
       [["ben"], { body: title }, "notify: title must be a string, not undefined"],
-      [["ben"], { title, body: 7 }, "notify: body must be a string, not 7"],
-      [["ben"], { title, text: "y" }, 'a notice has no field "text": use title, body, url or tag'],
+      [["ben"], { title, body: 7 }, "notify: body must be a string, not a number"],
+      [["ben"], { title, text: "y" }, 'team.notify has no option "text"; it has title, body, url, tag'],
       [["ben"], { title: " " }, "a notice needs a title"],
       [["ben"], { title, body: "x".repeat(3000) }, "shorten its body"],
       [[], { title, url: "https://example.com/" }, "the url of a notice must stay in the app"],
     ];
     for (const [to, text, line] of cases)
       await expect(ann.notify(to as never, text as never)).rejects.toThrow(line);
-    expect(() => ann.onNotice("toast" as never)).toThrow("onNotice needs a function");
+    expect(() => ann.onNotice("toast" as never)).toThrow("onNotice: the listener must be a function");
     await settled();
     expect(heard).toEqual([]);
     expect((await ann.status.ready()).isSaved).toBe(true);

@@ -40,7 +40,6 @@ async function scene({ isEncrypted = false } = {}) {
     .device("ann")
     .node.createStore({ name: "team", type: "core:rows", parent: undefined, isEncrypted });
   const ann = (await app.resume({ device: deviceOf("ann") }))!;
-  await ann.store.upgrade();
   await ann.transaction(() => {
     for (let rank = 10; rank < 40; rank++) void ann.tables.tasks.insert({ id: `r${rank}`, rank });
   });
@@ -189,26 +188,17 @@ describe("a reload", () => {
     expect(await reload(tablesWith(1))).toEqual({ first: "unranked", hasScanned: true });
   });
 
-  it("loads again after a preview of release 0.4, or one with a wrong position", async () => {
+  it("loads again after a preview with a wrong position", async () => {
     const { ann, saved, reload } = await scene();
     await reload();
-    for (const [at, position] of [undefined, "", "no hex", "00".repeat(16)].entries()) {
-      const { position: _position, extents2: _extents, ...released } = saved.preview!;
-      saved.preview = position === undefined ? released : { ...saved.preview!, position };
+    for (const [at, position] of ["", "no hex", "00".repeat(16)].entries()) {
+      saved.preview = { ...saved.preview!, position };
       await ann.tables.tasks.delete(`r${10 + at}`);
       expect(await reload()).toEqual({ first: `r${11 + at}`, hasScanned: true });
     }
   });
 
-  it("loads again after a preview of release 0.5, whose searches found less", async () => {
-    const { saved, reload } = await scene();
-    await reload();
-    const { extents2: extents, ...rest } = saved.preview!;
-    saved.preview = Object.assign(rest, { extents });
-    expect(await reload()).toEqual({ first: "r10", hasScanned: true });
-  });
-
-  it("loads a search again, which a node of release 0.5 may have answered", async () => {
+  it("continues a search from its saved rows", async () => {
     const { open } = await scene();
     const visit = async () => {
       await using opened = await open();
@@ -217,7 +207,7 @@ describe("a reload", () => {
       return opened.loaded();
     };
     await visit();
-    expect(await visit()).toEqual(["notes", "notes"]);
+    expect(await visit()).toEqual([]);
   });
 
   it("finds the newest page of a feed in the preview, and nothing of where it was scrolled to", async () => {

@@ -104,10 +104,9 @@ it("gives one subscription to one keeper of each team, and again only at a visit
 });
 
 it("subscribes only when it is allowed and a keeper offers push", async () => {
-  const old = keeperOf("old", { offer: "keeper-too-old" });
   const off = keeperOf("off", { offer: "keeper-off" });
   const away = keeperOf("away", { isOnline: false });
-  const { record, browser, run } = scene({ none: [], refused: [old, off], waiting: [old, away] });
+  const { record, browser, run } = scene({ none: [], refused: [off], waiting: [off, away] });
   await run();
   expect(Object.values(record.teams).map(({ refusal }) => refusal)).toEqual([
     "no-keeper",
@@ -120,7 +119,7 @@ it("subscribes only when it is allowed and a keeper offers push", async () => {
   expect(browser.count).toBe(0);
   browser.isAllowed = true;
   await run();
-  expect([old.got, off.got, away.got]).toEqual([[], [], ["e1 k1"]]);
+  expect([off.got, away.got]).toEqual([[], ["e1 k1"]]);
 });
 
 it("renews for all teams when the subscription is gone, dropped or changed", async () => {

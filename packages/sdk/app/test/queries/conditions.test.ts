@@ -38,7 +38,6 @@ it("finds an author's rows from a device that they add later, and those that an 
   const network = memoryDevices(["ann", "ben", "phone"], { types: [rows, kvstore] });
   onTestFinished(network.close);
   const ann = await app.create("team", { device: network.devices[0]! });
-  await ann.store.upgrade();
   const ben = await app.join(await ann.invite({ page: undefined }), { device: network.devices[1]! });
   const { notes, posts } = ann.tables;
   const { id } = await ben.me.ready();

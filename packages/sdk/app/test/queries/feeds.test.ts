@@ -142,33 +142,6 @@ describe("a feed", () => {
     },
   );
 
-  it.each([
-    ["-$created", 70],
-    ["-rank", 200],
-  ] as const)("does not load a whole list by %s from a node of release 0.5", async (orderBy, rowCountMax) => {
-    const { ann, notes } = await twoWriters();
-    vi.useFakeTimers({ toFake: ["Date"] });
-    onTestFinished(() => void vi.useRealTimers());
-    for (let first = 0; first < 300; first += 10) {
-      vi.advanceTimersByTime(10);
-      await ann.transaction(() => {
-        for (let rank = first; rank < first + 10; rank++) void notes.insert({ title: "a", rank });
-      });
-      await ann.flush();
-    }
-    const follow = spyOnFollow(ann, { isOld: true });
-    const feed = feedOf(notes, { orderBy, ...SIZES });
-    const { now } = await watched(feed);
-    for (let page = 0; page < 12; page++) {
-      feed.loadOlder();
-      await whenLoaded(feed);
-    }
-    expect(now()[0]!.rank).toBe(249);
-    if (orderBy === "-$created") feed.loadNewer();
-    await whenLoaded(feed);
-    expect(follow.largestCount).toBeLessThan(rowCountMax);
-  });
-
   it("shows new rows again once all dropped ones are deleted", async () => {
     const { notes, feed, ends, load, settled } = await scene(30);
     await load("loadOlder", 3);
@@ -211,13 +184,9 @@ describe("a feed", () => {
     expect(() => feedOf(undefined as never)).toThrow("needs a table");
   });
 
-  it.each([
-    ["today", false],
-    ["release 0.5", true],
-  ])("is always one piece of the naive list, on a node of %s", async (_, isOld) => {
+  it("is always one piece of the naive list", async () => {
     const { ann, ben, notes, settled } = await twoWriters();
     await fill(ann, 60);
-    spyOnFollow(ann, { isOld });
     const step = fc.record({
       writes: fc.array(WRITE, { maxLength: 4 }),
       burstSize: fc.constantFrom(0, 0, 0, 0, 0, 0, 7, 12, 30),

@@ -37,17 +37,6 @@ describe("a list with a higher limit", () => {
     expect([(await load(40)).length, follow.rowCount]).toEqual([40, 20]);
   });
 
-  it("gets all its rows with one request from a node of release 0.5", async () => {
-    const { ann, notes } = await twoWriters();
-    await fill(ann, 100);
-    const follow = spyOnFollow(ann, { isOld: true });
-    await notes.query({ orderBy: "rank", limit: 20 }).ready();
-    follow.rowCount = 0;
-    const rows = await notes.query({ orderBy: "rank", limit: 40 }).ready();
-    expect(follow.rowCount).toBe(50);
-    expect(ids(rows)).toEqual(ids(await notes.list({ orderBy: "rank", limit: 40 })));
-  });
-
   it("has each row once if rows cross its old end while the request is on its way", async () => {
     const { ann, notes } = await twoWriters();
     await ann.transaction(() => {
@@ -64,13 +53,9 @@ describe("a list with a higher limit", () => {
     expect(ids(rows)).toEqual(ids(await notes.list({ orderBy: "rank", limit: 30 })));
   });
 
-  it.each([
-    ["today", false],
-    ["release 0.5", true],
-  ])("has the rows of a plain filter and sort, beside any writes, on a node of %s", async (_, isOld) => {
+  it("has the rows of a plain filter and sort, beside any writes", async () => {
     const { ann, ben, notes, settled } = await twoWriters();
     await fill(ann, 90);
-    spyOnFollow(ann, { isOld });
     const step = fc.record({
       writes: fc.array(WRITE, { maxLength: 6 }),
       more: fc.nat(25),

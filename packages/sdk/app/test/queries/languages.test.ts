@@ -1,11 +1,7 @@
-import { checkFieldName, type rowsV1 } from "@lattice/rows/client";
 import { expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
 import { defineApp, storedAs, table, type Team } from "../../src/index.ts";
 import { inMemory } from "../../src/memory.ts";
-import { teamOver } from "../../src/open-team.ts";
-import { TableSchema } from "../../src/schema/table-schema.ts";
-import type { TeamOptions } from "../../src/team-options.ts";
 import { titles, watched } from "../tracker.ts";
 
 const tables = { notes: table({ title: storedAs("name", z.string()) }) };
@@ -24,31 +20,8 @@ async function scene(): Promise<Notes> {
   return ann;
 }
 
-/** Another tab, whose node checks the terms of an order as release 0.5 does. */
-async function tabOnOldNode({ store, tablesStore }: Notes): Promise<Notes> {
-  const follow = (request: rowsV1.FollowRequest, options: { signal: AbortSignal }) => {
-    for (const term of request.queries.flatMap(({ orderBy }) => orderBy))
-      checkFieldName(term.replace(/^-/, ""));
-    return tablesStore.client.follow(request, options);
-  };
-  const client = { ...tablesStore.client, follow };
-  const oldStore = new Proxy(tablesStore, {
-    get(target, name): unknown {
-      const value: unknown = name === "client" ? client : Reflect.get(target, name);
-      return typeof value === "function" ? value.bind(target) : value;
-    },
-  });
-  const options = { schemas: [new TableSchema("notes", tables)] } as unknown as TeamOptions;
-  const tab = await teamOver({ store, tablesStore: oldStore }, options, undefined);
-  onTestFinished(tab.close);
-  return tab as unknown as Notes;
-}
-
-it.each([
-  ["today", scene],
-  ["release 0.5", async () => await tabOnOldNode(await scene())],
-])("sorts by a language before and after a node of %s has the own writes", async (_, open) => {
-  const { notes } = (await open()).tables;
+it("sorts by a language before and after the node has the own writes", async () => {
+  const { notes } = (await scene()).tables;
   const cases = [
     ["title@de", ["apple", "Apple", "Ärger"]],
     ["-title@sv", ["Ärger", "Zoo", "Item 40"]],

@@ -102,23 +102,16 @@ export function write(
   (isDelete ? notes.delete(`r${n}`) : notes.upsert({ id: `r${n}`, ...fields })).catch(() => undefined);
 }
 
-/** Counts the rows of all results and of the largest. An old node ignores the fields that 0.5 does not know. */
-export function spyOnFollow({ store: { client } }: Notes, { isOld = false } = {}) {
-  const seen: { rowCount: number; largestCount: number; before?: (() => Promise<unknown>) | undefined } = {
+/** Counts the rows of all results. */
+export function spyOnFollow({ store: { client } }: Notes) {
+  const seen: { rowCount: number; before?: (() => Promise<unknown>) | undefined } = {
     rowCount: 0,
-    largestCount: 0,
   };
   const { follow } = { ...client };
   vi.spyOn(client, "follow").mockImplementation(async function* (request, options) {
     await seen.before?.();
-    const queries = (request.queries ?? []).map((each) =>
-      isOld ? { ...each, after: "", knownCount: 0 } : each,
-    );
-    for await (const event of follow({ ...request, queries }, options)) {
-      for (const { rows } of event.results) {
-        seen.rowCount += rows.length;
-        seen.largestCount = Math.max(seen.largestCount, rows.length);
-      }
+    for await (const event of follow(request, options)) {
+      for (const { rows } of event.results) seen.rowCount += rows.length;
       yield event;
     }
   });

@@ -1,5 +1,6 @@
 import { expect, expectTypeOf, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
+import { uncheckedCalls } from "../../../../../test/harness/unchecked-calls.ts";
 import { defineApp, type Live } from "../../src/index.ts";
 import { LINGER_MS } from "../../src/limits.ts";
 import { inMemory } from "../../src/memory.ts";
@@ -28,6 +29,16 @@ const points = defineJsonStore({
   },
 });
 const app = defineApp({ tables: {}, types: [points] });
+
+it("refuses options, which none of its calls has", async () => {
+  await using team = await inMemory(app, "ann");
+  const store = team.members[0].storeOf(points);
+  const query = ["above", { least: 0 }];
+  const leading = { submit: [{ player: "x", add: 5 }], query, live: query };
+  const { submit, live } = store;
+  expect(await uncheckedCalls({ submit, query: store.query, live }, { leading })).toEqual([]);
+  expect(await store.query("above", { least: 0 })).toEqual([]);
+});
 
 it("answers queries, and keeps live ones current", async () => {
   await using team = await inMemory(app, "ann", { name: "ben", role: "reader" });

@@ -7,6 +7,7 @@ import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
 import { MISSED_PINGS_MAX, PING_MS } from "../limits.ts";
 import { Calls } from "../tabs/calls.ts";
 import type { Message, ToCaller } from "../tabs/message.ts";
+import { tabsName } from "../versions/tabs-name.ts";
 import type { InspectorCall } from "./inspected-member.ts";
 
 /** Other members lack these, so they are not among the `Handlers`. */
@@ -24,7 +25,7 @@ export class AppCaller implements Caller {
   #missedCount = 0;
 
   constructor(database: string) {
-    this.#channel = new BroadcastChannel(`lattice:${database}`);
+    this.#channel = new BroadcastChannel(tabsName(database));
     this.#channel.onmessage = ({ data }: MessageEvent<Message>) => this.#receive(data);
     this.#ping();
   }

@@ -48,11 +48,11 @@ export interface Handlers extends CommonHandlers {
   redial(): Promise<void>;
   seed(): Promise<Uint8Array>;
   replaceSeed(seed: Uint8Array): Promise<void>;
-  /** Resolves with the public key that the page has given up. A leader of an older release sends none. */
+  /** Resolves with the public key that the page has given up. */
   signOut(
     request: { force: boolean; store?: string | undefined; phrase?: string | undefined },
     signal: AbortSignal,
-  ): Promise<string | void>;
+  ): Promise<string>;
 }
 
 export async function startMember(
@@ -127,7 +127,6 @@ function pageHandlers(
   return {
     ...common,
     join,
-    joinWithPhrase: join,
     createTeam: withIdentity((request, signal) => common.createTeam(request, signal)),
     async forget(request) {
       await common.forget(request);

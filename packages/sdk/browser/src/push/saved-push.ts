@@ -1,8 +1,8 @@
 /**
  * What a page saves for its service worker, in the page's own database beside the identity (notices.md).
  *
- * A tab of release 0.5 signs out without deleting this record. So the record names its identity, and counts only while
- * the database still has that one.
+ * A database may have the record of an identity that has signed out. So the record names its identity, and counts only
+ * while the database still has that one.
  *
  * A worker reads the record of a page of another build, so a field never changes its meaning.
  */
@@ -36,7 +36,7 @@ export interface SavedTeam {
   /** The keeper that has accepted the present subscription. */
   keeper?: string | undefined;
   /** Why no keeper has accepted it. */
-  refusal?: "no-keeper" | "keeper-too-old" | "keeper-off" | "service-not-allowed" | undefined;
+  refusal?: "no-keeper" | "keeper-off" | "service-not-allowed" | undefined;
   droppedCount?: number;
 }
 

@@ -139,7 +139,7 @@ export class BlockFile {
 
   /** The new run takes the place of `old`, or comes last. `also` is part of the transaction that lists it. */
   async #writeRun(source: RunSource, old: readonly Run[], also?: Write): Promise<void> {
-    const { lease, cache, limits, name: file } = this.#options;
+    const { cache, limits, name: file } = this.#options;
     const id = newId();
     const oldId = old[0]?.id;
     const replace = <T>(list: readonly T[], at: number, run: T): T[] =>
@@ -147,7 +147,6 @@ export class BlockFile {
     const chunks: Chunk[] = [];
     const save = async (chunk: ChunkContent, more?: Write): Promise<void> =>
       void chunks.push(await this.#putChunk({ ...chunk, file, seq: [id, sumOf(chunks)] }, more));
-    await lease.upgrade();
     try {
       await save(await encodeRun(source, limits, save), async (blocks) => {
         const list = await resultOf(blocks.get([file, "runs"]) as IDBRequest<RunList | undefined>);

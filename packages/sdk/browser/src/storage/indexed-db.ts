@@ -1,8 +1,6 @@
 /** IndexedDB with promises, and with the errors of Lattice. */
-import { LatticeError } from "@lattice/model";
-
-/** Version 2 may have runs. Release 0.2 would not see them, and cannot open it. */
-export const VERSION = 2;
+import { HANDLE_VERSION } from "@lattice/handle";
+import { coded, LatticeError } from "@lattice/model";
 
 export interface Stores {
   /** The journals and runs of all storages (block-file.ts). */
@@ -11,18 +9,15 @@ export interface Stores {
   readonly meta: IDBObjectStore;
 }
 
-/** Without `version`, it opens the database as it is, or creates one of the latest version. */
-export async function openDatabase(name: string, version?: number): Promise<IDBDatabase> {
+/** Opens the database as it is, or creates it. Refuses one of a later version. */
+export async function openDatabase(name: string): Promise<IDBDatabase> {
   try {
-    const database = (await open(name, version)) ?? (await open(name, VERSION))!;
+    const database = (await open(name)) ?? (await open(name, { from: 0 })) ?? (await open(name))!;
     const isOurs = database.objectStoreNames.contains("blocks");
-    if (isOurs && database.version <= VERSION) return database;
+    if (isOurs && database.version <= HANDLE_VERSION) return database;
     database.close();
     if (!isOurs) throw new Error("another program uses that name");
-    throw new LatticeError(
-      "failed-precondition",
-      `a newer version of this page has written the database "${name}": reload the page`,
-    );
+    throw outdatedPage(`a newer version of this page has written the database "${name}"`);
   } catch (cause) {
     if (cause instanceof LatticeError) throw cause;
     throw new LatticeError(
@@ -33,14 +28,38 @@ export async function openDatabase(name: string, version?: number): Promise<IDBD
   }
 }
 
-/** Returns undefined if there is neither a database nor a `version` to create it with. */
-function open(name: string, version: number | undefined): Promise<IDBDatabase | undefined> {
+export function outdatedPage(cause: string): LatticeError {
+  return new LatticeError("failed-precondition", coded("update-needed", {}, `${cause}: reload the page`));
+}
+
+/** A database that is missing, or is another program's, needs no raise. So it counts as one of this version. */
+export async function versionOf(name: string): Promise<number> {
+  const database = await open(name);
+  const version = database?.objectStoreNames.contains("blocks") ? database.version : HANDLE_VERSION;
+  database?.close();
+  return version;
+}
+
+/** Does nothing unless the database still has the version `from`. `onBlocked` hears of a connection that stays open. */
+export async function raiseVersion(name: string, from: number, onBlocked: () => void): Promise<void> {
+  (await open(name, { from, onBlocked }))?.close();
+}
+
+interface Raise {
+  /** Zero for a missing database. */
+  readonly from: number;
+  readonly onBlocked?: () => void;
+}
+
+/** Returns undefined if the database would need another raise than this one, or has a later version. */
+function open(name: string, raise?: Raise): Promise<IDBDatabase | undefined> {
   return new Promise((resolve, reject) => {
-    const opening = indexedDB.open(name, version);
-    let isMissing = false;
+    const opening = indexedDB.open(name, raise && HANDLE_VERSION);
+    let isRefused = false;
+    opening.onblocked = () => raise?.onBlocked?.();
     opening.onupgradeneeded = ({ oldVersion }) => {
-      isMissing = version === undefined;
-      if (isMissing) opening.transaction!.abort();
+      isRefused = oldVersion !== raise?.from;
+      if (isRefused) opening.transaction!.abort();
       else if (oldVersion === 0) {
         opening.result.createObjectStore("blocks", { keyPath: ["file", "seq"] });
         opening.result.createObjectStore("meta");
@@ -50,7 +69,7 @@ function open(name: string, version: number | undefined): Promise<IDBDatabase | 
     opening.onerror = (event) => {
       // Firefox would also report it as an uncaught error.
       event.preventDefault();
-      if (isMissing) resolve(undefined);
+      if (isRefused || opening.error!.name === "VersionError") resolve(undefined);
       else reject(opening.error!);
     };
   });

@@ -10,7 +10,7 @@ import { LatticeError, SEED_BYTES, systemRandom } from "@lattice/model";
 import { TAB_COUNT_MAX } from "../limits.ts";
 import { blobRange } from "./blob-keys.ts";
 import type { FileRecord } from "./file-record.ts";
-import { openDatabase, resultOf, transact, VERSION, type Stores } from "./indexed-db.ts";
+import { openDatabase, resultOf, transact, type Stores } from "./indexed-db.ts";
 
 /** Each transaction checks and replaces this record. */
 interface Holder {
@@ -41,7 +41,7 @@ export interface LeaseOptions {
 const NOBODY: Holder = { term: 0, tab: "", writeCount: 0, started: new Map() };
 
 export class Lease {
-  #database: IDBDatabase;
+  readonly #database: IDBDatabase;
   #lastTurn: Promise<unknown> = Promise.resolve();
   readonly #options: LeaseOptions;
   readonly #before: Holder;
@@ -53,7 +53,8 @@ export class Lease {
   readonly seed: Uint8Array;
 
   private constructor(database: IDBDatabase, options: LeaseOptions, { before, term, seed }: Contents) {
-    this.#database = this.#watched(database);
+    this.#database = database;
+    database.onclose = database.onversionchange = () => this.#lose();
     this.#options = options;
     this.#before = before;
     this.#started = new Map(before.started);
@@ -132,16 +133,6 @@ export class Lease {
     return await this.#inTurn(() => transact(this.#database, durability, asHolder));
   }
 
-  /** Must precede the first run. Until then, tabs of release 0.2 can lead too. */
-  async upgrade(): Promise<void> {
-    if (this.#database.version === VERSION) return;
-    // A tab that is deposed must not close the database of the next leader.
-    await this.write("relaxed", () => undefined);
-    await this.#inTurn(async () => this.#database.version === VERSION || (await this.#reopen()));
-    if (this.#database.version !== VERSION)
-      throw new LatticeError("unavailable", "the browser cannot upgrade the database of this site");
-  }
-
   /** Writes from before this call still commit. */
   close(): void {
     this.#isUnavailable = true;
@@ -151,24 +142,6 @@ export class Lease {
   /** In WebKit, a worker that ends with two open transactions can block the database for all later pages. */
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     return (this.#lastTurn = this.#lastTurn.then(work, work));
-  }
-
-  async #reopen(): Promise<void> {
-    const name = this.#options.database;
-    this.#database.close();
-    try {
-      // An upgrade needs room. Without it, the old version goes on.
-      this.#database = this.#watched(await openDatabase(name, VERSION).catch(() => openDatabase(name)));
-      if (this.#isUnavailable) this.close();
-    } catch {
-      // The next leader opens the database again, and reports the error.
-      this.#lose();
-    }
-  }
-
-  #watched(database: IDBDatabase): IDBDatabase {
-    database.onclose = database.onversionchange = () => this.#lose();
-    return database;
   }
 
   #mayFollow({ term, tab, writeCount }: Holder): boolean {

@@ -80,7 +80,6 @@ export function storePlace({
           state,
           archives: [...archives(), [time, names.logFile]],
         };
-        await lease.upgrade();
         await save(next);
         names = next;
         newLog = "";

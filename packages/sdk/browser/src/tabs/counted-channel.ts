@@ -38,8 +38,7 @@ export class CountedChannel {
 
   /** Returns whether something of this sender is missing before the message. */
   #note(message: Message & Counted): boolean {
-    const { sender, sentCount = 0 } = message;
-    if (sender === undefined) return false;
+    const { sender, sentCount } = message;
     const heardCount = this.#heardCountBySender.get(sender) ?? sentCount;
     this.#heardCountBySender.set(sender, sentCount + countOf(message));
     return heardCount < sentCount;

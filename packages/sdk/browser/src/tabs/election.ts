@@ -29,7 +29,9 @@ export class Election {
   }
 
   start(): void {
-    this.#request({ steal: false });
+    if (this.#isClosed) return;
+    // The tab may have taken over already, because it knows more types than the leader.
+    if (this.#waiting === undefined) this.#request({ steal: false });
     this.#tick();
   }
 

@@ -97,7 +97,10 @@ export class Leader implements Term {
     await gate.whenReady(node, call);
     const handler = handlers[call.name as keyof Handlers] as Handler | undefined;
     if (handler === undefined)
-      throw new LatticeError("unimplemented", "another tab of this site runs older code: reload all tabs");
+      throw new LatticeError(
+        "unimplemented",
+        `the tab that runs the stores has no call "${call.name}": reload the page`,
+      );
     return (argument, signal) => {
       if (call.isWrite && !this.#lease.start(call.tab, call.id))
         throw new LatticeError("unavailable", UNKNOWN_OUTCOME, { details: { outcome: "unknown" } });

@@ -1,4 +1,4 @@
-/** What the tabs of a site say to each other. Tabs may run different versions, so fields are only ever added. */
+/** What the tabs of a site say to each other. A tab of a later version also sends `ping`, to find out whether they are gone. */
 import type { ToCaller, ToLeader } from "@lattice/handle";
 
 export type { ToCaller, ToLeader };
@@ -16,10 +16,10 @@ type Presence =
   /** The tab goes away. It has a term if it was the leader. */
   | { readonly kind: "bye"; readonly tab: string; readonly term: number | undefined };
 
-/** What `CountedChannel` adds to each message. Tabs of release 0.5 do not send it. */
+/** What `CountedChannel` adds to each message. */
 export interface Counted {
-  readonly sender?: string;
-  readonly sentCount?: number;
+  readonly sender: string;
+  readonly sentCount: number;
 }
 
 /** Answers a ping. */
@@ -27,6 +27,6 @@ export interface Lead {
   readonly term: number;
   /** The store types that the leader knows. */
   readonly types: readonly string[];
-  /** Differs after a sign-out. Older tabs do not send it. */
+  /** Differs after a sign-out. Undefined during one. */
   readonly identity?: string | undefined;
 }

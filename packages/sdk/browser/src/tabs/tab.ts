@@ -6,17 +6,23 @@
  * When it closes or freezes, another one takes over, and open calls are sent again. A term also ends if a call or
  * an answer is lost, so that the same rules repair that.
  *
+ * Only tabs of one version hear each other. See `raiseDatabase` for how the next version gets its turn.
+ *
  *   Election   chooses the leading tab
  *   Lease      makes sure that only one tab writes, even if two believe that they lead
  *   Leader     answers calls, in the thread of the tab or in its worker
  *   Calls      sends them, and repeats them after a change of the leader
  */
+import { problemOf } from "@lattice/handle";
 import { LatticeError, toHex } from "@lattice/model";
 import { isStoreType } from "@lattice/store";
 import { LOAD_RETRY_MS } from "../limits.ts";
 import { removePreview, removeRevivedPreview } from "../preview-key.ts";
 import { endStalePushes } from "../push/end-stale-pushes.ts";
 import { hasPushMark } from "../push/push-mark.ts";
+import { askToReloadThisTab } from "../versions/ask-to-reload.ts";
+import { raiseDatabase } from "../versions/raise-database.ts";
+import { tabsName } from "../versions/tabs-name.ts";
 import { Calls } from "./calls.ts";
 import { CountedChannel } from "./counted-channel.ts";
 import { Election } from "./election.ts";
@@ -37,7 +43,7 @@ export class Tab {
   readonly #types = new Map<string, NamedType>();
   readonly #listening = new AbortController();
   /** The latest leader that this tab has heard of. */
-  #known: Lead & Counted = { term: 0, types: [] };
+  #known: Lead & Partial<Counted> = { term: 0, types: [] };
   /** The first identity that a leader has announced to this tab. */
   #identity: string | undefined;
   /** Set while this tab leads. */
@@ -50,7 +56,7 @@ export class Tab {
   readonly calls = new Calls(this.#id, (message) => this.#toLeader(message));
 
   constructor(options: TabOptions) {
-    const name = `lattice:${options.database}`;
+    const name = tabsName(options.database);
     this.#options = options;
     this.addTypes(options.types);
     this.#channel = new CountedChannel(name, this.#id, (message, isAfterLoss) =>
@@ -60,8 +66,13 @@ export class Tab {
     this.#on("pagehide", () => this.#post({ kind: "bye", tab: this.#id, term: this.#leader?.term }));
     // If the call fails, the node still dials again by itself, only later.
     this.#on("online", () => void this.calls.request("redial", undefined).catch(() => undefined));
-    this.#election.start();
-    // A tab of release 0.5 may have signed out, and knows nothing of push.
+    // If a tab leads already, this one follows it at once.
+    this.#ping();
+    // If the raise fails, as on a full disk, the database opens as it is. The leader reports any error of that.
+    void raiseDatabase(options.database, this.#listening.signal)
+      .catch(() => undefined)
+      .then(() => this.#election.start());
+    // A tab may have closed in the middle of a sign-out.
     if (hasPushMark()) void endStalePushes();
   }
 
@@ -204,10 +215,7 @@ export class Tab {
       setTimeout(() => this.#afterTerm(leader.term));
     } catch (error) {
       const failure = LatticeError.from(error);
-      if (failure.code !== "unavailable") {
-        this.calls.fail(failure);
-        return void this.close();
-      }
+      if (failure.code !== "unavailable") return this.#giveUp(failure);
       // The code may load later, or another tab has it, and may have taken over already.
       if (!deposed.aborted && this.#known.term === term) this.calls.failRequests(failure);
       const timer = setTimeout(ended.resolve, LOAD_RETRY_MS);
@@ -215,6 +223,15 @@ export class Tab {
       clearTimeout(timer);
       if (this.#known.term > term) setTimeout(() => this.#afterTerm(term));
     }
+  }
+
+  #giveUp(failure: LatticeError): void {
+    const isOutdated = problemOf(failure).code === "update-needed";
+    if (isOutdated) askToReloadThisTab();
+    // An error would roll back the typing of an open team. While its calls wait, the reload passes it to the next page.
+    if (isOutdated && this.#known.term > 0) return void this.#election.close();
+    this.calls.fail(failure);
+    void this.close();
   }
 
   #afterTerm(term: number): void {

@@ -1,10 +1,12 @@
 /** The side of the worker: it runs the member for the tab that has started it. */
-import { checkType } from "@lattice/handle";
+import { checkType, HANDLE_VERSION } from "@lattice/handle";
 import { checkOptions, LatticeError } from "@lattice/model";
 import type { StoreType } from "@lattice/store";
 import { addPolyfills } from "../polyfills.ts";
+import { outdatedPage, versionOf } from "../storage/indexed-db.ts";
 import { leadHere } from "../tabs/lead-here.ts";
 import type { Term } from "../tabs/term.ts";
+import { FIRST_NAMED_VERSION } from "../versions/tabs-name.ts";
 import type { FromWorker, Start, ToWorker } from "./worker-message.ts";
 
 export interface ServeOptions {
@@ -35,6 +37,7 @@ export function serve(options: ServeOptions = {}): void {
 
 async function start(request: Start, types: readonly StoreType[]): Promise<Term | undefined> {
   try {
+    if (!(await mayServe(request))) throw outdatedPage("this page and its worker are of different versions");
     const term = await leadHere({
       ...request,
       types,
@@ -52,6 +55,16 @@ async function start(request: Start, types: readonly StoreType[]): Promise<Term 
     post({ kind: "refused", code, message, details });
     return undefined;
   }
+}
+
+/**
+ * If the file of the worker keeps its name, a tab from before an update can start the one from after it. A tab that names
+ * no version would drop its writes in flight at a refusal, so it is served for as long as the database is its own.
+ */
+async function mayServe({ version, database }: Start): Promise<boolean> {
+  return version === undefined
+    ? (await versionOf(database)) < FIRST_NAMED_VERSION
+    : version === HANDLE_VERSION;
 }
 
 function post(message: FromWorker, transfer: Transferable[] = []): void {

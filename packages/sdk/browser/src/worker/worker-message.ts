@@ -6,6 +6,8 @@ export type ToWorker = Start | FromTab | { readonly kind: "close" };
 
 export interface Start {
   readonly kind: "start";
+  /** That of the tab. See `FIRST_NAMED_VERSION` for the tabs that send none. */
+  readonly version: number | undefined;
   readonly database: string;
   readonly tab: string;
   readonly term: number;

@@ -1,4 +1,5 @@
 /** The side of the tab: it starts a worker for one term, and passes calls and answers on. */
+import { HANDLE_VERSION } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
 import { lendWebRtc } from "@lattice/net/browser";
 import { PING_MS, WORKER_MISSED_PINGS_MAX, WORKER_START_MS } from "../limits.ts";
@@ -97,6 +98,7 @@ export class WorkerTerm implements Term {
         clearTimeout(this.#silence);
         return this.#post({
           kind: "start",
+          version: HANDLE_VERSION,
           database,
           tab,
           term,

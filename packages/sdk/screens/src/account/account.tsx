@@ -54,7 +54,9 @@ export function Account() {
             look="danger"
             closes
             canForce
-            action={(values) => account.signOut(choicesIn(values))}
+            action={(values) =>
+              account.signOut({ phrase: values.phrase || undefined, force: values.force === "on" })
+            }
           />
         </DialogRow>
         {isActive && (

@@ -14,7 +14,7 @@ import { CheckWords, ShowWords } from "./words.tsx";
 /** The ways back into the account. */
 export function Recovery() {
   const { account, texts } = useDialogScreens();
-  const { isPhraseSaved, passkeyCount = 0, problems } = useSnapshot(account.status).value;
+  const { isPhraseSaved, passkeyCount, problems } = useSnapshot(account.status).value;
   const addPasskey = useAddPasskey();
   const offersPasskeys = usePasskeys() && isPhraseSaved;
   const mayHavePasskey = offersPasskeys && passkeyCount > 0;
@@ -76,7 +76,7 @@ function LostPhrase({ mayHavePasskey }: { mayHavePasskey: boolean }) {
           look={mayHavePasskey ? "secondary" : "primary"}
           closes
           canForce
-          action={(values) => track(account.newPhrase(choicesIn(values)), "move")}
+          action={(values) => track(account.newPhrase({ force: values.force === "on" }), "move")}
         >
           <p>{texts.newPhraseHint}</p>
         </ActionForm>

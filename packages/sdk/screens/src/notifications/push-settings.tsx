@@ -9,7 +9,6 @@ const TEXT_OF_REASON = {
   "no-worker": "pushNoWorker",
   denied: "pushDenied",
   "no-keeper": "pushNoKeeper",
-  "keeper-too-old": "pushKeeperTooOld",
   "keeper-off": "pushKeeperOff",
   "service-not-allowed": "pushServiceNotAllowed",
 } as const satisfies Record<PushReason, string>;

@@ -1,6 +1,6 @@
 import { takeAccountLink } from "@lattice/app";
 import { useState } from "react";
-import { ActionForm, choicesIn, type Values } from "../action-form.tsx";
+import { ActionForm, moveChoicesIn, type Values } from "../action-form.tsx";
 import { deviceName } from "../this-browser.ts";
 import { Dialog } from "../ui/dialog.tsx";
 import { useDialogScreens } from "../use-dialog-screens.ts";
@@ -14,7 +14,7 @@ export function LinkQuestion({ link, onEnd }: { link: string; onEnd: () => void 
   async function join(values: Values) {
     const { signal } = attempts;
     const options = {
-      ...choicesIn(values),
+      ...moveChoicesIn(values),
       name: deviceName(texts),
       signal,
       onRetry: () => setRetrying(true),

@@ -1,7 +1,7 @@
 import type { JoinProgress } from "@lattice/app";
 import { lazy, useState } from "react";
 import { usePasskeys } from "../account/use-passkeys.ts";
-import { ActionForm, choicesIn, type Values } from "../action-form.tsx";
+import { ActionForm, moveChoicesIn, type Values } from "../action-form.tsx";
 import { useScreens } from "../screens-context.ts";
 import { deviceName } from "../this-browser.ts";
 import { DialogButton } from "../ui/dialog.tsx";
@@ -53,7 +53,7 @@ export function useRecovery() {
   function recover(values: Values) {
     onProgress({ stage: "connecting", writeCount: 0 });
     return app
-      .recover({ ...choicesIn(values), phrase: values.phrase!, name: deviceName(texts), onProgress })
+      .recover({ ...moveChoicesIn(values), phrase: values.phrase!, name: deviceName(texts), onProgress })
       .finally(() => onProgress(undefined));
   }
   return { recover, progress };

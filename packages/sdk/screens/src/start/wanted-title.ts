@@ -8,7 +8,13 @@ export function lacksTeam(error: LatticeError | undefined): boolean {
 /** Chooses the title for the team that the address names, while that is not open. */
 export function wantedTitle(
   id: string,
-  { state, isOnline, isPhraseSaved, teams, problems }: Omit<AccountStatus, "name" | "isSaved" | "devices">,
+  {
+    state,
+    isOnline,
+    isPhraseSaved,
+    teams,
+    problems,
+  }: Omit<AccountStatus, "name" | "isSaved" | "devices" | "passkeyCount">,
   error: LatticeError | undefined,
 ): "opening" | "cannotOpenTeam" | "teamNotHere" | "notInTeam" | "signInForLink" {
   if (error && !lacksTeam(error)) return "cannotOpenTeam";
@@ -20,5 +26,5 @@ export function wantedTitle(
   if (team?.state === "missing" && !isOut) return "cannotOpenTeam";
   if (!isPhraseSaved && teams.length === 0) return "signInForLink";
   // Another device may have added the team since this one was last online.
-  return team === undefined && state === "active" && isOnline === false ? "teamNotHere" : "notInTeam";
+  return team === undefined && state === "active" && !isOnline ? "teamNotHere" : "notInTeam";
 }

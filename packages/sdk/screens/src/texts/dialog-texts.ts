@@ -81,7 +81,6 @@ export const dialogTexts = {
   pushDenied: "Notifications are blocked for this app. Allow them in the settings of your browser or device.",
   pushNotAllowed: "The browser has not allowed notifications. Try again, and choose “Allow”.",
   pushNoKeeper: "This team has no server that could send notifications.",
-  pushKeeperTooOld: "This team's server needs an update before it can send notifications.",
   pushKeeperOff: "This team's server is not set up to send notifications.",
   pushServiceNotAllowed: "This team's server does not send notifications to this browser. Try another one.",
 

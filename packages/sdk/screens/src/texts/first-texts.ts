@@ -13,6 +13,8 @@ export const firstTexts = {
   tryAgain: "Try again",
   update: "Update",
   newVersion: "A new version is available.",
+  reloadOtherTabs:
+    "This app is open in an older version too. Reload or close its other tabs and windows to continue.",
 
   // Forms
   confirmLosses: (button: string) => `${button} anyway`,

@@ -46,8 +46,6 @@ export const rareProblems = /* @__PURE__ */ table({
   "too-many-attempts": "Too many attempts have failed. Try again in ten minutes.",
   "member-behind":
     "The server lacks the team's latest changes. Try again when another member has opened the app.",
-  "member-outdated":
-    "The server or another member needs a newer version. Try again later, or tell the app's support.",
   "account-ended":
     "Your account has ended on this device. Choose “Sign out” in your account, and sign in again.",
   "account-not-deleted": "An account of yours may remain. Sign in to it, and delete it too.",

@@ -17,7 +17,7 @@ export const PAGE_BYTES = 4096;
 const MAGIC = 0x4c_4a_46_31;
 const HEADER_BYTES = 24;
 const CHECKED_FROM = 4;
-const CHECKSUM_AT = 20;
+export const CHECKSUM_AT = 20;
 const DELETED = 0xffff_ffff;
 
 export interface JournalRow {

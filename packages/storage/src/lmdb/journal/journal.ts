@@ -10,8 +10,18 @@
  * 2. The rest of the file is zeros, frames of earlier generations, or a frame that was never acknowledged.
  * 3. `generation` is one more than that of the last merge, which LMDB stores. So a fully merged journal is
  *    never replayed, whenever a crash happens.
+ * 4. The last frame stays in the file until the next one is written, also after a merge. An older copy of the file lacks it.
  */
-import { closeSync, fdatasyncSync, fstatSync, readFileSync, rmSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  fdatasyncSync,
+  fstatSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  statSync,
+  writeSync,
+} from "node:fs";
 import { dirname } from "node:path";
 import { LatticeError } from "@lattice/model";
 import { system } from "@lattice/system";
@@ -19,6 +29,7 @@ import { JOURNAL_BYTES_MIN, JOURNAL_STEP_BYTES } from "../../limits.ts";
 import { DataSync } from "./data-sync.ts";
 import { toWriteError } from "../fault.ts";
 import {
+  CHECKSUM_AT,
   decodeHeader,
   decodeSections,
   encodeFrame,
@@ -41,6 +52,8 @@ export interface JournalOptions {
   readonly replay: (section: JournalSection) => void;
 }
 
+const CHECKSUM = Buffer.alloc(4);
+
 export class Journal {
   readonly #path: string;
   readonly #salt: number;
@@ -51,6 +64,9 @@ export class Journal {
   #bytes = 0;
   readonly #sync: DataSync;
   #fileBytes: number;
+  readonly #inode: bigint;
+  /** The position of the last frame, and the checksum that the file has there. Undefined without a frame. */
+  #last: { readonly at: number; readonly checksum: number } | undefined;
 
   private constructor(options: JournalOptions) {
     this.#path = options.path;
@@ -59,7 +75,9 @@ export class Journal {
     this.#ownsFd = options.fd === undefined;
     this.#fd = options.fd ?? system.openPrivate(options.path, "update");
     this.#sync = new DataSync(this.#fd);
-    this.#fileBytes = fstatSync(this.#fd).size;
+    const { size, ino } = fstatSync(this.#fd, { bigint: true });
+    this.#fileBytes = Number(size);
+    this.#inode = ino;
   }
 
   static open(options: JournalOptions): Journal {
@@ -87,16 +105,31 @@ export class Journal {
     return this.#bytes;
   }
 
+  /** False if the file was deleted, moved or replaced, or if a copy has overwritten it. */
+  get isInPlace(): boolean {
+    return (
+      statSync(this.#path, { bigint: true, throwIfNoEntry: false })?.ino === this.#inode && this.hasLastFrame
+    );
+  }
+
+  /** False if a copy has overwritten the file. */
+  get hasLastFrame(): boolean {
+    return this.#last === undefined || this.#checksumAt(this.#last.at) === this.#last.checksum;
+  }
+
   /** Resolves when the sections are durable. Must not be called again before. */
   async append(sections: readonly JournalSection[]): Promise<void> {
     const place = { salt: this.#salt, generation: this.#generation, chain: this.#chain };
     const { bytes, checksum } = encodeFrame(sections, place);
     const end = this.#bytes + bytes.length;
+    const before = this.#last;
     try {
       writeAll(this.#fd, bytes, this.#bytes);
+      this.#last = { at: this.#bytes, checksum };
       if (end > this.#fileBytes) this.#grow(end);
       await this.#sync.run();
     } catch (error) {
+      this.#last = this.#bytes === 0 ? undefined : before;
       this.#invalidateTail();
       throw toWriteError(error, { file: this.#path });
     }
@@ -113,6 +146,12 @@ export class Journal {
 
   close(): void {
     if (this.#ownsFd) closeSync(this.#fd);
+  }
+
+  /** Returns 0 past the end of the file. */
+  #checksumAt(at: number): number {
+    const readBytes = readSync(this.#fd, CHECKSUM, 0, CHECKSUM.length, at + CHECKSUM_AT);
+    return readBytes < CHECKSUM.length ? 0 : CHECKSUM.readUInt32BE();
   }
 
   /** Fills the file with zeros up to the next step, if there is space. The current frame does not need it. */
@@ -150,6 +189,7 @@ export class Journal {
     }
     this.#refuseDamage(file);
     if (this.#bytes > 0) this.#secure(file, last);
+    this.#last = { at: last, checksum: this.#checksumAt(last) };
   }
 
   /**

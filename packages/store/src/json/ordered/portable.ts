@@ -4,9 +4,7 @@
  */
 import { Refusal } from "../../state.ts";
 import type { JsonState } from "../json-state.ts";
-import { strangerIn, validate, type Validator } from "../validate.ts";
-
-const DEPTH_MAX = 100;
+import { DEPTH_MAX, strangerIn, validate, type Validator, type Verdict } from "../validate.ts";
 
 /** Checks an operation before the schema sees it, and then the schema's result. */
 export function portableSchema(schema: Validator): Validator {
@@ -16,8 +14,9 @@ export function portableSchema(schema: Validator): Validator {
     "~standard": {
       validate(input) {
         const problem = check(input);
-        const verdict = problem === undefined ? validate(schema, input) : { problem };
-        if (verdict.problem !== undefined) return { issues: [{ message: verdict.problem }] };
+        const verdict: Verdict = problem === undefined ? validate(schema, input) : { problem };
+        if (verdict.problem !== undefined)
+          return { issues: [{ message: verdict.problem }], hasThrown: verdict.hasThrown };
         const message = check(verdict.value);
         return message === undefined ? verdict : { issues: [{ message }] };
       },
@@ -36,27 +35,29 @@ export function portableState(state: JsonState): JsonState {
 
 /** The state itself refuses values that are not JSON. */
 function portable<Value>(value: Value): Value {
-  const problem = shapeProblemOf(value, DEPTH_MAX);
+  const problem = shapeProblemOf(value);
   if (problem !== undefined) throw new Refusal(`invalid key or value: ${problem}`);
   return value;
 }
 
 function problemOf(value: unknown): string | undefined {
-  const problem = shapeProblemOf(value, DEPTH_MAX);
+  const problem = shapeProblemOf(value);
   if (problem !== undefined) return problem;
-  const stranger = strangerIn(value, []);
+  const stranger = strangerIn(value);
   return stranger && `it must be JSON, not ${stranger}`;
 }
 
-/** Recurses at most `levels` times. */
-function shapeProblemOf(value: unknown, levels: number): string | undefined {
-  if (typeof value === "string")
-    return value.isWellFormed() ? undefined : "a text has half a character: cut texts between characters";
-  if (typeof value !== "object" || value === null) return undefined;
-  if (levels === 0) return `it is nested more than ${DEPTH_MAX} levels deep: make it flatter`;
-  for (const part of Array.isArray(value) ? value : Object.entries(value).flat()) {
-    const problem = shapeProblemOf(part, levels - 1);
-    if (problem !== undefined) return problem;
+/** Finds the first problem in the order of the text, without recursion. */
+function shapeProblemOf(value: unknown): string | undefined {
+  const pending: [part: unknown, depth: number][] = [[value, 0]];
+  for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
+    const [part, depth] = next;
+    if (typeof part === "string" && !part.isWellFormed())
+      return "a text has half a character: cut texts between characters";
+    if (typeof part !== "object" || part === null) continue;
+    if (depth === DEPTH_MAX) return `it is nested more than ${DEPTH_MAX} levels deep: make it flatter`;
+    const parts: unknown[] = Array.isArray(part) ? part : Object.entries(part).flat();
+    for (let at = parts.length - 1; at >= 0; at--) pending.push([parts[at], depth + 1]);
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
 /** Runs the reducer for one write: all of its changes count, or none. Core. */
-import { bytesKey, copyBytes, LatticeError } from "@lattice/model";
+import { bytesKey, copyBytes, isStackOverflow, LatticeError } from "@lattice/model";
 import { Refusal, type StateTable } from "../../state.ts";
 import type { EngineOptions } from "../engine-options.ts";
 import { assertDone, decodeOp, writeOf } from "../engine.ts";
@@ -15,7 +15,7 @@ export interface Outcome {
 
 export type Reduce = (entry: Entry) => Outcome;
 
-/** The result throws only if the storage fails, or if `onFault` throws. */
+/** The result throws only if the storage fails, if the stack is full, or if `onFault` throws. */
 export function reducerOn(
   table: StateTable,
   options: EngineOptions,
@@ -66,6 +66,7 @@ export function reducerOn(
       return { images: [...images.values()] };
     } catch (error) {
       if (damage !== undefined) throw damage;
+      if (isStackOverflow(error)) throw error;
       for (const image of images.values()) restore(table, image);
       if (error instanceof Refusal) return { images: [], reason: error.message };
       onFault?.(error);

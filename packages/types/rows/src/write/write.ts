@@ -42,10 +42,7 @@ import { submitDrafts, type Context } from "./submit.ts";
 import { undoOf, writesOfOthers } from "./undo.ts";
 import { whenLinked } from "./when-linked.ts";
 
-/**
- * The request is partial because a caller in the same process may leave out a list. Callers of earlier releases leave
- * out `relations`.
- */
+/** The request is partial because a caller in the same process may leave out a list. */
 export async function write(
   context: Context,
   { changes = [], relations = [] }: Partial<WriteRequest>,

@@ -4,7 +4,8 @@ import { unlock } from "@lattice/kernel/internal";
 import { circleIdOf, type CircleAddress } from "@lattice/store/internal/circles";
 import { Device } from "../../../../../test/harness/stores/device.ts";
 import { logOf } from "../../../../../test/harness/stores/team.ts";
-import { openTableName, storedCircleTable, type CircleTable } from "../../src/circles/index.ts";
+import { openTableName, storedCircleTable } from "../../src/circles/index.ts";
+import { type CircleTable } from "../../src/circles/open-name.ts";
 import { rows, rowsV1, type RowsClient } from "../../src/index.ts";
 import { changeOf, type Draft } from "../replicas.ts";
 
@@ -87,7 +88,6 @@ export class Member {
 /** Ben and Cara are on the board. */
 export async function club(): Promise<Record<"ann" | "ben" | "cara" | "eve", Member>> {
   const owner = await Device.found("ann", { isEncrypted: true });
-  await owner.root.raise({ level: 4 });
   const devices = [await owner.admit("ben"), await owner.admit("cara"), await owner.admit("eve")];
   await owner.put("the first key", "is written");
   const ann = new Member(owner, await owner.createChild(rows, { windowMs: 60_000 }));

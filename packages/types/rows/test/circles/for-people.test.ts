@@ -22,8 +22,9 @@ describe("a circle's stored name", () => {
       '"text" of "notes" is sealed',
     );
 
-    for (const method of ["list", "get", "dump"] as const)
-      await expect(ann.methods[method]({ table, id: "a" })).rejects.toThrow("you are not in the circle");
+    const { list, get, dump } = ann.methods;
+    for (const read of [() => list({ table }), () => get({ table, id: "a" }), () => dump({ table })])
+      await expect(read()).rejects.toThrow("you are not in the circle");
   });
 
   it("is refused by the methods that cannot open it", async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Device } from "../../../../../test/harness/stores/device.ts";
 import { logOf } from "../../../../../test/harness/stores/team.ts";
-import { SEALED_VALUE_BYTES_MAX } from "../../src/circles/index.ts";
+import { SEALED_VALUE_BYTES_MAX } from "../../src/limits.ts";
 import { rows } from "../../src/index.ts";
 import { changeOf, DELETE, fileNamed, INSERT, RESTORE, UPSERT } from "../replicas.ts";
 import { club, firstOf, NOTES, STORED_NOTES, syncAll, tableIn } from "./club.ts";
@@ -175,12 +175,13 @@ it("refuses what a circle cannot do", async () => {
 it("writes no plain value under the stored name, which only deletes and restores", async () => {
   const { ben } = await club();
   await ben.write({ kind: INSERT, fields: SECRET });
-  const row = { table: STORED_NOTES, id: "a", new: true };
+  const stored = { table: STORED_NOTES, id: "a" };
+  const row = { ...stored, new: true };
   const fields = '{"other":"plain"}';
   const calls = [
     () => ben.methods.insert({ ...row, id: "b", fields }),
     () => ben.methods.update({ ...row, fields }),
-    () => ben.methods.load({ ...row, rows: [fields] }),
+    () => ben.methods.load({ table: STORED_NOTES, new: true, rows: [fields] }),
     () => ben.methods.attach({ ...row, field: "image", file: fileNamed("f", 1) }),
     () => ben.write({ table: STORED_NOTES, fields }),
     () =>
@@ -193,11 +194,11 @@ it("writes no plain value under the stored name, which only deletes and restores
   const { Doc, encodeStateAsUpdate } = await import("yjs");
   const doc = new Doc();
   doc.getText().insert(0, "plain");
-  const push = ben.methods.pushText({ ...row, field: "body", update: encodeStateAsUpdate(doc) });
+  const push = ben.methods.pushText({ ...stored, field: "body", update: encodeStateAsUpdate(doc) });
   await expect(push).rejects.toThrow("has no rich texts");
 
-  await ben.methods.delete(row);
-  await ben.methods.restore(row);
+  await ben.methods.delete(stored);
+  await ben.methods.restore(stored);
   expect(await ben.read()).toEqual({ a: SECRET });
 });
 
@@ -208,9 +209,9 @@ it("says what a team needs for circles", async () => {
   };
   for (const [isEncrypted, message] of [
     [false, "need an encrypted team"],
-    [true, "need store level 4"],
+    [true, "an admin must open this store"],
   ] as const) {
-    const ann = await Device.found("ann", { isEncrypted });
+    const ann = await Device.foundAtLevel3("ann", { isEncrypted });
     const store = await ann.createChild(rows);
     await expect(store.methods.write({ changes: changes(ann) })).rejects.toThrow(message);
     expect(logOf(store)).toHaveLength(1);

@@ -1,5 +1,5 @@
 /** Connects a `Y.Doc` to a document of a `lattice:yjs` store, with the interface that editors know from other Yjs providers. */
-import { concatBytes, LatticeError, type ErrorCode, type Methods } from "@lattice/store";
+import { checkOptions, concatBytes, LatticeError, type ErrorCode, type Methods } from "@lattice/store";
 import { ObservableV2 } from "lib0/observable";
 import { uuidv4 } from "lib0/random";
 import { Awareness } from "y-protocols/awareness";
@@ -74,6 +74,11 @@ export class LatticeProvider extends ObservableV2<ProviderEvents> {
 
   constructor(client: Client, name: string, doc: Y.Doc, options: ProviderOptions = {}) {
     super();
+    checkOptions("LatticeProvider", options, {
+      connect: "boolean?",
+      awareness: "object?",
+      mergeMs: "number?",
+    });
     const { connect = true, awareness, mergeMs = MERGE_MS_DEFAULT } = options;
     checkArguments(client, doc, mergeMs);
     this.name = name;

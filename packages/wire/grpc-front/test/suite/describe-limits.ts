@@ -3,7 +3,8 @@ import { connect, constants, type ClientHttp2Session, type ClientHttp2Stream } f
 import { connect as connectTcp } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { until } from "../../../../../test/harness/until.ts";
-import { FrontLimits, type FrontLimit, type FrontLimitsOptions, type OpenFront } from "../../src/index.ts";
+import { FrontLimits, type FrontLimit, type OpenFront } from "../../src/index.ts";
+import { type FrontLimitsOptions } from "../../src/capacity/front-limits.ts";
 import { CONNECTION_CALLS_SHARE, SPARE_SOCKET_COUNT } from "../../src/limits.ts";
 import { message } from "../raw-frames.ts";
 import { opened, STREAM } from "./opened.ts";

@@ -1,16 +1,32 @@
 /**
  * Authenticates requests on loopback, and signs browsers in, by login link or token, and out. `Host` must be a
  * loopback name with this server's port.
+ *
+ * Each browser has a cookie of its own, like a paired device. So signing out ends that cookie and its streams, and no other.
  */
 import type { IncomingMessage } from "node:http";
 import { advice, say, type Wording } from "@lattice/model";
 import type { Endpoint } from "../endpoints.ts";
-import { requireMethod, sendJson, type Exchange } from "../exchange.ts";
-import { COOKIE_S } from "../limits.ts";
+import { header, requireMethod, sendJson, type Exchange } from "../exchange.ts";
+import { COOKIE_S, DEVICES_MAX } from "../limits.ts";
 import { HttpError } from "../problem.ts";
 import { SESSION_PATH, type Access } from "./access.ts";
 import { cookieOf, requireOwnPage } from "./own-page.ts";
+import type { PairedDevice, PairedDevices } from "./paired-devices.ts";
 import type { Secrets } from "./secrets.ts";
+
+interface LocalAccessOptions {
+  readonly port: number;
+  readonly secrets: Secrets;
+  readonly browsers: PairedDevices;
+  readonly wording: Wording | undefined;
+  readonly linkCommand: string | undefined;
+}
+
+interface Session {
+  readonly browser: PairedDevice;
+  readonly cookie: string;
+}
 
 export class LocalAccess implements Access {
   readonly isLocal = true;
@@ -18,13 +34,17 @@ export class LocalAccess implements Access {
   readonly #wording: Wording | undefined;
   readonly #port: number;
   readonly #secrets: Secrets;
+  readonly #browsers: PairedDevices;
+  readonly #linkCommand: string | undefined;
   readonly #hosts: ReadonlySet<string>;
 
-  constructor({ port, secrets, wording }: { port: number; secrets: Secrets; wording?: Wording | undefined }) {
+  constructor({ port, secrets, browsers, wording, linkCommand }: LocalAccessOptions) {
     this.cookieName = `lattice-${port}`;
     this.#wording = wording;
     this.#port = port;
     this.#secrets = secrets;
+    this.#browsers = browsers;
+    this.#linkCommand = linkCommand;
     const names = ["localhost", "127.0.0.1", "[::1]"];
     // Clients omit port 80 from `Host`.
     this.#hosts = new Set(names.flatMap((name) => [`${name}:${port}`, ...(port === 80 ? [name] : [])]));
@@ -39,17 +59,10 @@ export class LocalAccess implements Access {
     );
   }
 
-  checkCaller({ request }: Exchange): void {
-    const { authorization } = request.headers;
-    if (authorization !== undefined) {
-      const [, token] = /^Bearer +([\w~+/.=-]+)$/i.exec(authorization) ?? [];
-      if (token !== undefined && this.#secrets.isToken(token)) return;
-      throw this.#unauthenticated("wrong token");
-    }
-    const cookie = cookieOf(request, this.cookieName);
-    if (cookie === undefined) throw this.#unauthenticated("no token");
-    if (!this.#secrets.isCookie(cookie)) throw this.#unauthenticated("the cookie is invalid");
-    requireOwnPage(request);
+  checkCaller(exchange: Exchange): void {
+    const session = this.#authenticate(exchange);
+    if (session !== undefined && this.#browsers.admit(session.browser, exchange.response))
+      this.#setCookie(exchange, session.cookie, COOKIE_S);
   }
 
   restrict(endpoint: Endpoint): Endpoint {
@@ -63,17 +76,17 @@ export class LocalAccess implements Access {
 
   answerSession(exchange: Exchange): void {
     if (exchange.path === "/") return this.#followLink(exchange);
-    this.checkCaller(exchange);
-    requireMethod(exchange, "GET", "POST", "DELETE");
     const { request, response } = exchange;
+    // The form to sign in shows this. It may have a path, so a proxy must not take it beyond this machine.
+    const isProxied = ["forwarded", "x-forwarded-for", "via"].some((name) => name in request.headers);
+    if (this.#linkCommand !== undefined && !isProxied)
+      response.setHeader("lattice-link-command", encodeURIComponent(this.#linkCommand));
+    this.#authenticate(exchange);
+    requireMethod(exchange, "GET", "POST", "DELETE");
     if (request.method === "GET") return sendJson(exchange, {});
-    const isLeaving = request.method === "DELETE";
-    response.setHeader(
-      "set-cookie",
-      isLeaving ? this.#cookie("", 0) : this.#cookie(this.#secrets.cookie, COOKIE_S),
-    );
-    response.writeHead(204, { "cache-control": "no-store" });
-    response.end();
+    if (request.method === "DELETE") this.#signOut(exchange);
+    else this.#signIn(exchange);
+    response.writeHead(204, { "cache-control": "no-store" }).end();
   }
 
   /**
@@ -82,24 +95,60 @@ export class LocalAccess implements Access {
    */
   #followLink(exchange: Exchange): void {
     requireMethod(exchange, "GET", "HEAD");
-    const { request, response, query } = exchange;
-    const given = query.get("token") ?? "";
+    const given = exchange.query.get("token") ?? "";
     const isGood = this.#secrets.isToken(given) || this.#secrets.useCode(given);
     // Browsers may prefetch links, and people open them twice.
-    if (!isGood && !this.#secrets.isCookie(cookieOf(request, this.cookieName) ?? "")) {
-      throw new HttpError(
-        401,
-        "unauthenticated",
-        `this link was already used or has expired: get a new one ${say(advice("renew-web-link", "from the node"), this.#wording)}`,
-      );
-    }
-    if (isGood) response.setHeader("set-cookie", this.#cookie(this.#secrets.cookie, COOKIE_S));
-    response.writeHead(303, { location: "/", "cache-control": "no-store", "content-length": 0 });
-    response.end();
+    const isRefused = !isGood && this.#sessionOf(exchange) === undefined;
+    if (isRefused && header(exchange, "accept")?.includes("text/html") !== true)
+      throw this.#unauthenticated("this link was already used or has expired");
+    if (isGood) this.#signIn(exchange);
+    const location = isRefused ? "/#used-link" : "/";
+    exchange.response.writeHead(303, { location, "cache-control": "no-store", "content-length": 0 }).end();
   }
 
-  #cookie(value: string, maxAgeS: number): string {
-    return `${this.cookieName}=${value}; Path=/; Max-Age=${maxAgeS}; HttpOnly; SameSite=Strict`;
+  /** Returns undefined for a caller with the token. */
+  #authenticate(exchange: Exchange): Session | undefined {
+    const { request } = exchange;
+    const { authorization } = request.headers;
+    if (authorization !== undefined) {
+      const [, token] = /^Bearer +([\w~+/.=-]+)$/i.exec(authorization) ?? [];
+      if (token !== undefined && this.#secrets.isToken(token)) return undefined;
+      throw this.#unauthenticated("wrong token");
+    }
+    if (cookieOf(request, this.cookieName) === undefined) throw this.#unauthenticated("no token");
+    const session = this.#sessionOf(exchange);
+    if (session === undefined) throw this.#unauthenticated("the cookie is invalid");
+    requireOwnPage(request);
+    return session;
+  }
+
+  #sessionOf({ request }: Exchange): Session | undefined {
+    const cookie = cookieOf(request, this.cookieName) ?? "";
+    const browser = this.#browsers.find(cookie);
+    return browser && { browser, cookie };
+  }
+
+  /** A browser that is signed in keeps its cookie, because signing out would not end one that it no longer has. */
+  #signIn(exchange: Exchange): void {
+    this.#setCookie(exchange, this.#sessionOf(exchange)?.cookie ?? this.#newCookie(), COOKIE_S);
+  }
+
+  /** Nobody can list or remove browsers, so the one that was away longest makes room. */
+  #newCookie(): string {
+    const all = this.#browsers.list().sort((a, b) => a.seenMs - b.seenMs);
+    if (all.length >= DEVICES_MAX) this.#browsers.remove(all[0]!.id);
+    return this.#browsers.add("browser");
+  }
+
+  #signOut(exchange: Exchange): void {
+    const session = this.#sessionOf(exchange);
+    if (session !== undefined) this.#browsers.remove(session.browser.id);
+    this.#setCookie(exchange, "", 0);
+  }
+
+  #setCookie({ response }: Exchange, value: string, maxAgeS: number): void {
+    const cookie = `${this.cookieName}=${value}; Path=/; Max-Age=${maxAgeS}; HttpOnly; SameSite=Strict`;
+    response.setHeader("set-cookie", cookie);
   }
 
   #unauthenticated(what: string): HttpError {

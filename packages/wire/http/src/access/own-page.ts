@@ -12,7 +12,8 @@
 import type { IncomingMessage } from "node:http";
 import { HttpError } from "../problem.ts";
 
-const DOWNLOAD = /^\/(stores\/[^?]+\/keys\/[^?]+\?version=[0-9a-f]{64}|api\/backups\/[0-9a-f]{64}\/file)$/;
+const DOWNLOAD =
+  /^\/(stores\/[^?]+\/keys\/[^?]*\?(key=[0-9a-f]*&)?version=[0-9a-f]{64}|api\/backups\/[0-9a-f]{64}\/file)$/;
 
 /** Applies to every request. Throws status 403. */
 export function checkOrigin(request: IncomingMessage): void {

@@ -1,5 +1,5 @@
 /**
- * The devices that may use the node from other machines.
+ * The devices that may use the node from other machines. A second list has the browsers of the node's own machine.
  *
  * Invariants
  *  1. Only the hash of a device's cookie is kept.

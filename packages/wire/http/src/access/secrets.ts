@@ -1,13 +1,12 @@
 /**
- * Checks the secrets that give access to the node: token, cookie and link codes.
+ * Checks the secrets that give access to the node: the token, and the codes of links.
  *
  * Invariants
- *  1. Links, logs and cookies never contain the token. The cookie is derived from it, so it survives a
- *     restart and becomes invalid when the token changes. Each link has its own code.
+ *  1. Links, logs and cookies never contain the token. Each link has its own code.
  *  2. A code works once, within a day. Copies of it in logs or the browser's history are useless.
  *  3. Comparisons take constant time.
  */
-import { createHash, createHmac, randomBytes, timingSafeEqual } from "node:crypto";
+import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import { LINK_MS, LINKS_MAX, SECRET_BYTES } from "../limits.ts";
 
 export class Secrets {
@@ -21,17 +20,8 @@ export class Secrets {
     this.#now = now;
   }
 
-  /** The value of the cookie of a signed-in browser. */
-  get cookie(): string {
-    return createHmac("sha256", this.#token).update("lattice web cookie 1").digest("base64url");
-  }
-
   isToken(text: string): boolean {
     return isSame(text, this.#token);
-  }
-
-  isCookie(text: string): boolean {
-    return isSame(text, this.cookie);
   }
 
   makeCode(): string {

@@ -33,7 +33,7 @@ class Writer extends ReflectionJsonWriter {
     fieldName: string,
     options: JsonWriteOptions,
   ): JsonValue | undefined {
-    // Values had no such field in release 0.1, and an ordinary value keeps its shape.
+    // An ordinary value keeps its shape.
     if (value === undefined && fieldName === "file") return undefined;
     // Types such as google.protobuf.Timestamp have their own JSON form.
     const isPlain = type.internalJsonWrite === MessageType.prototype.internalJsonWrite;

@@ -1,10 +1,14 @@
 /**
- * Parses `/stores/STORE/keys/KEY`.
+ * Parses `/stores/STORE/keys/KEY`, and `/stores/STORE/keys/?key=HEX`. Browsers drop the keys `.` and `..` from a path,
+ * however they are encoded.
  *
  * The web page has the same paths. A browser that navigates gets the page; everything else gets the value.
  */
 import { decodePercent, header, malformedPath, type Exchange } from "../exchange.ts";
 import { HttpError } from "../problem.ts";
+
+const PATH = /^\/stores\/(.*?)\/keys\/(.*)$/;
+const HEX_KEY = /(?<=^[^?]*\/keys\/\?)key=((?:[0-9a-f]{2})*)(?:&|$)/i;
 
 export interface KeyAddress {
   /** Name, id or path. It ends at the first `/keys/`. */
@@ -14,8 +18,8 @@ export interface KeyAddress {
 }
 
 /** Returns undefined if this is not the path of a key. Throws status 400 if it is malformed. */
-export function keyAddressOf({ rawPath }: Exchange): KeyAddress | undefined {
-  const [, store, key] = /^\/stores\/(.*?)\/keys\/(.*)$/.exec(rawPath) ?? [];
+export function keyAddressOf({ rawPath, request: { url = "" } }: Exchange): KeyAddress | undefined {
+  const [, store, key] = PATH.exec(rawPath) ?? [];
   if (store === undefined || key === undefined) return undefined;
   if (store === "") {
     throw new HttpError(
@@ -24,16 +28,21 @@ export function keyAddressOf({ rawPath }: Exchange): KeyAddress | undefined {
       "no store given: the path of a value is /stores/STORE/keys/KEY",
     );
   }
-  return { store: textOf(decodePercent(store)), key: decodePercent(key) };
+  const hex = key === "" ? HEX_KEY.exec(url)?.[1] : undefined;
+  return {
+    store: textOf(decodePercent(store)),
+    key: hex === undefined ? decodePercent(key) : Buffer.from(hex, "hex"),
+  };
 }
 
 /**
  * Returns the hash in `?version=HASH` of a read. Throws status 400 for any other query except `?at=TIME`, because an unencoded question
  * mark would silently shorten the key.
  */
-export function versionOf({ request: { method, url = "" } }: Exchange): string | undefined {
-  if (!url.includes("?")) return undefined;
-  const [query, version] = /^[^?]*\?(?:version=([0-9a-fA-F]+)|at=[^&]+)$/.exec(url) ?? [];
+export function versionOf({ rawPath, request: { method, url = "" } }: Exchange): string | undefined {
+  const rest = PATH.exec(rawPath)?.[2] === "" ? url.replace(HEX_KEY, "") : url;
+  if (!url.includes("?") || (rest !== url && rest.endsWith("/keys/?"))) return undefined;
+  const [query, version] = /^[^?]*\?(?:version=([0-9a-fA-F]+)|at=[^&]+)$/.exec(rest) ?? [];
   if (query !== undefined && (method === "GET" || method === "HEAD")) return version?.toLowerCase();
   throw new HttpError(
     400,

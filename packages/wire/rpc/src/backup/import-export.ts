@@ -51,6 +51,10 @@ async function sendBatches(
     intentionCount += batch.bodies.length;
     onProgress?.(intentionCount);
   }
+  // An empty batch marks a child as partial. Otherwise it would pass for an empty store until the rest is imported.
+  const empty = { storeIndex: 0, bodies: [], signatures: [], chunks: [] };
+  for (const child of whole.stores.slice(header.stores.length))
+    await client.store.import({ target: { ...child, files: new Uint8Array(0) }, batch: empty }, call);
   const { store, warnings } = await client.store.finishImport(header, call);
   return { store: store!, intentionCount, newCount, warnings };
 }

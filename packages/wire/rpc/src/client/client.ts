@@ -38,7 +38,7 @@ export function clientOf(caller: Caller): LatticeClient {
     Object.fromEntries(
       service.methods.map((method) => [
         method.localName,
-        checkingRequests<CallOptions>(method, (request, options) =>
+        checkingRequests(method, (request, options) =>
           caller[method.serverStreaming ? "stream" : "unary"](method, request, withClosing(options)),
         ),
       ]),

@@ -1,4 +1,5 @@
 /** Uploads and downloads the content of files through any client. Runs in browsers. */
+import { checkOptions } from "@lattice/model/check-arguments";
 import { LatticeError } from "@lattice/model/errors";
 import { CHUNK_BYTES, FILE_BYTES_MAX, type FileRef } from "@lattice/model/file-ref";
 import type { LatticeClient } from "./client.ts";
@@ -27,8 +28,15 @@ export interface DownloadOptions {
 /** Resolves when the content is on the node's disk. Write the result to the store, or the node frees the content later. */
 export async function uploadFile(
   client: { readonly store: Pick<LatticeClient["store"], "putChunk" | "putFile"> },
-  { store, content, signal, onProgress }: UploadOptions,
+  options: UploadOptions,
 ): Promise<FileRef> {
+  checkOptions("uploadFile", options, {
+    store: "string",
+    content: "any?",
+    signal: "signal?",
+    onProgress: "function?",
+  });
+  const { store, content, signal, onProgress } = options;
   const call = signal === undefined ? {} : { signal };
   const window: Promise<{ hash: Uint8Array }>[] = [];
   const chunkHashes: Uint8Array[] = [];
@@ -39,7 +47,8 @@ export async function uploadFile(
   };
   for await (const data of chunksOf(content)) {
     size += data.length;
-    if (size > FILE_BYTES_MAX) throw fileTooLarge();
+    // The node refuses this size below, and frees the chunks.
+    if (size > FILE_BYTES_MAX) break;
     window.push(client.store.putChunk({ store, data }, call));
     // Only the first error is reported.
     window.at(-1)!.catch(() => undefined);
@@ -52,8 +61,12 @@ export async function uploadFile(
 /** Yields the content in order. The node verifies it, and fetches from other members what it lacks. */
 export async function* downloadFile(
   client: Pick<LatticeClient, "store">,
-  { store, file, signal }: DownloadOptions,
+  options: DownloadOptions,
 ): AsyncGenerator<Uint8Array, void> {
+  checkOptions("downloadFile", options, { store: "string", file: "object", signal: "signal?" });
+  const { store, signal } = options;
+  // The file of a row has further fields, which the request would refuse.
+  const file = { size: options.file.size, hash: options.file.hash };
   let size = 0;
   for await (const { data } of client.store.readFile(
     { store, file },

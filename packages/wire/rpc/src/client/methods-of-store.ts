@@ -1,7 +1,7 @@
 /**
  * Typed methods for one store, over any client.
  */
-import { checkOptions, kindOf } from "@lattice/model/check-options";
+import { checkArguments, checkOptions, kindOf } from "@lattice/model/check-arguments";
 import { LatticeError } from "@lattice/model/errors";
 import { idText } from "@lattice/model/id-text";
 import {
@@ -48,8 +48,13 @@ export function methodsOfStore<Client>(
   client: Pick<LatticeClient, "dynamic"> & Partial<Pick<LatticeClient, "store">>,
   options: StoreOfType<Client>,
 ): Methods<Client> {
-  checkOptions("the client of methodsOfStore", client, { dynamic: "object" });
-  checkOptions("methodsOfStore", options, { service: "function", onWarning: "function?" });
+  checkArguments("the client of methodsOfStore", [client?.dynamic], ["dynamic: object"]);
+  checkOptions("methodsOfStore", options, {
+    store: "any?",
+    service: "function",
+    at: "any?",
+    onWarning: "function?",
+  });
   const { store, service, onWarning } = options;
   const calls = options.at === undefined ? client.dynamic : callsAt(client, options.at);
   const dynamic: EncodedCalls = {
@@ -63,15 +68,16 @@ export function methodsOfStore<Client>(
   return methodsOver(dynamic, storeText(store), serviceInfoOf(service));
 }
 
-/** The time goes to a method of its own, which an older node refuses. It would ignore an unknown field. */
+/** The time goes to a method of its own. */
 function callsAt(
   client: Partial<LatticeClient>,
   at: Date | number,
 ): Pick<LatticeClient["dynamic"], "call" | "subscribe"> {
-  checkOptions("the client of methodsOfStore", client, { store: "object" });
+  checkArguments("the client of methodsOfStore", [client.store], ["store: object"]);
   const atMs = BigInt(pastTimeMs(at));
   return {
-    call: (request, options) => client.store!.callAt({ ...request, atMs }, options),
+    call: ({ store = "", method = "", message = new Uint8Array(0) }, options) =>
+      client.store!.callAt({ store, method, message, atMs }, options),
     subscribe: ({ method = "" }) => refuseStreamAt(method),
   };
 }
@@ -96,7 +102,7 @@ export function methodsOver<Client>(
       for await (const { message } of dynamic.subscribe(requestOf(request, options), options))
         yield O.fromBinary(message);
     };
-    return [localName, checkingRequests<CallOptions>(method, serverStreaming ? subscribe : call)] as const;
+    return [localName, checkingRequests(method, serverStreaming ? subscribe : call)] as const;
   });
   return Object.fromEntries(methods) as Methods<Client>;
 }

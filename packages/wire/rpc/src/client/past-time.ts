@@ -1,5 +1,5 @@
 /** What callers check before they ask a node about the past. */
-import { kindOf } from "@lattice/model/check-options";
+import { kindOf } from "@lattice/model/check-arguments";
 import { LatticeError } from "@lattice/model/errors";
 
 /** Returns whole milliseconds since 1970. Throws `invalid-argument` unless `time` is a valid date or such a number. */

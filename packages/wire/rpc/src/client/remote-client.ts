@@ -6,6 +6,7 @@
  */
 import type * as Grpc from "@grpc/grpc-js";
 import { advice, LatticeError, reason } from "@lattice/model";
+import { checkOptions } from "@lattice/model/check-arguments";
 import type { CallOptions } from "@lattice/store";
 import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
 import { oneLine, unanswered } from "../wire/call-error.ts";
@@ -14,7 +15,7 @@ import { CONNECT_TIMEOUT_MS, MESSAGE_BYTES_MAX, RECONNECT_BACKOFF_MS_MAX } from 
 import { decodeMessage, encodeMessage } from "../wire/messages.ts";
 import { replyStream } from "../wire/reply-stream.ts";
 import { GrpcCode } from "@lattice/model/grpc-code";
-import { checkedSocketPath, isListening, system } from "@lattice/system";
+import { checkedSocketPath, isListening, system, type ShortPath } from "@lattice/system";
 import { codeOfGrpcStatus } from "../wire/status.ts";
 import { untilAborted } from "../wire/until-aborted.ts";
 import { decodeError } from "../wire/wire-error.ts";
@@ -25,6 +26,7 @@ import { decodeError } from "../wire/wire-error.ts";
  */
 export async function connect(socketPath: string, options: CallOptions = {}): Promise<LatticeClient> {
   const path = checkedSocketPath(socketPath);
+  checkOptions("connect", options, { signal: "signal?", stale: "boolean?" });
   const signal = options.signal ?? new AbortController().signal;
   return await untilAborted(signal, async () => {
     if (!(await isListening(path))) throw noNode(path);
@@ -57,6 +59,7 @@ function noNode(path: string, cause?: unknown): LatticeError {
 
 class RemoteCaller implements Caller {
   readonly #path: string;
+  readonly #short: ShortPath;
   readonly #grpc: typeof Grpc;
   #address: string;
   #last: Grpc.Client;
@@ -66,7 +69,8 @@ class RemoteCaller implements Caller {
     this.#path = path;
     this.#metadata = new grpc.Metadata();
     this.#grpc = grpc;
-    this.#address = system.socketAddress(path);
+    this.#short = system.shortPath(path);
+    this.#address = system.socketAddress(this.#short.path);
     this.#last = this.#connect();
   }
 
@@ -75,7 +79,7 @@ class RemoteCaller implements Caller {
     const { IDLE, TRANSIENT_FAILURE } = this.#grpc.connectivityState;
     const state = this.#last.getChannel().getConnectivityState(false);
     const address = [IDLE, TRANSIENT_FAILURE].includes(state)
-      ? system.socketAddress(this.#path)
+      ? system.socketAddress(this.#short.path)
       : this.#address;
     if (address === this.#address) return this.#last;
     this.#last.close();
@@ -113,6 +117,7 @@ class RemoteCaller implements Caller {
 
   close(): Promise<void> {
     this.#last.close();
+    this.#short[Symbol.dispose]();
     return Promise.resolve();
   }
 

@@ -26,7 +26,7 @@ export class Listener {
   }
 
   async listen(path: string): Promise<void> {
-    await once(this.#listener.listen(path), "listening").catch((cause: unknown) => {
+    await once(this.#listener.listen({ path, exclusive: true }), "listening").catch((cause: unknown) => {
       throw new LatticeError("internal", `cannot listen on ${path}`, { cause });
     });
     // A connection that cannot be accepted is tried again by its client.

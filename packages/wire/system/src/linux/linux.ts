@@ -18,7 +18,6 @@ export const linux: System = {
     return limits === undefined ? undefined : Number(/^Max open files +(\d+)/m.exec(limits)?.[1] ?? Infinity);
   },
   networkDiskOf,
-  socketPathBytesMax: 107,
   canMap,
   unshareMap,
   mapLargeBlocks,

@@ -1,11 +1,13 @@
 /** What Linux, macOS and the BSDs have in common. */
 import { closeSync, fsyncSync, lstatSync, mkdirSync, openSync, renameSync, statSync } from "node:fs";
 import { chmod, open, rename } from "node:fs/promises";
+import { shellWord } from "@lattice/model/internal/untrusted-text";
 import { nodeFlags } from "../open-flags.ts";
 import type { Exposure, System } from "../system.ts";
 import { posixBasics } from "./basics.ts";
 import { mountedNetworkDisk } from "./bsd-mounts.ts";
 import { callC, errorName, lastError } from "./c-library.ts";
+import { SOCKET_PATH_BYTES_MAX } from "./short-path.ts";
 
 const LOCK_EX = 2;
 const LOCK_NB = 4;
@@ -17,7 +19,7 @@ export const posix: System = {
   processStart: () => undefined,
   descriptorLimit: () => undefined,
   errorName,
-  quote,
+  quote: shellWord,
 
   makePrivateDirectory: (path) => mkdirSync(path, { mode: 0o700 }),
   openPrivate: (path, flags) => openSync(path, nodeFlags(flags), 0o600),
@@ -46,8 +48,7 @@ export const posix: System = {
   lockLmdb: (fd) => isTaken(callC("int lockf(int fd, int command, long bytes)", fd, F_TLOCK, 1)),
   prepareLmdbLock: () => {},
 
-  // The size of `sun_path`, without the terminating zero.
-  socketPathBytesMax: 103,
+  socketPathBytesMax: SOCKET_PATH_BYTES_MAX,
   createSocket: (path, listen) => listen(path).then(() => chmod(path, 0o600)),
   isSocket: (path) => lstatSync(path).isSocket(),
   guardsLocalNetwork: false,
@@ -58,17 +59,13 @@ export const posix: System = {
   returnFreeMemory: () => {},
 };
 
-function quote(word: string): string {
-  return /^[\w@%+:,./=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}
-
 function exposureOf(path: string): Exposure {
   const stats = statSync(path);
   return {
     isPrivate: (stats.mode & 0o077) === 0,
     isWritable: stats.uid !== process.getuid!() || (stats.mode & 0o022) !== 0,
     rights: `mode ${(stats.mode & 0o777).toString(8)}`,
-    remedy: `chmod ${stats.isDirectory() ? 700 : 600} ${quote(path)}`,
+    remedy: `chmod ${stats.isDirectory() ? 700 : 600} ${shellWord(path)}`,
   };
 }
 

@@ -44,6 +44,7 @@ export const windows: System = {
   prepareLmdbLock: () => {},
 
   socketPathBytesMax: Infinity,
+  shortPath: (path) => ({ path, [Symbol.dispose]: () => {} }),
   createSocket,
   isSocket,
   socketAddress,

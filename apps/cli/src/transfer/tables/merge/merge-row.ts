@@ -91,7 +91,6 @@ function fieldsOf(writes: ReadonlyMap<string, Value>, line: Fields): Fields | un
   return {
     ...Object.fromEntries(writes),
     $kinds: line["$kinds"],
-    // `$unset` is sent only if it is needed, because nodes of releases 0.3 and 0.4 refuse it.
     ...(emptied.length > 0 && { $unset: emptied }),
   };
 }

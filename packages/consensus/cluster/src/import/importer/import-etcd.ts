@@ -12,7 +12,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { EtcdError, EtcdErrors, GrpcCode } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
-import { WatchCompacted } from "../../client/index.ts";
+import { WatchCompacted } from "../../client/watch.ts";
 import { Phase } from "../../gen/lattice/cluster/v1/import.ts";
 import { ROUND_MS } from "../limits.ts";
 import { importRefusal } from "../target/import-errors.ts";
@@ -34,7 +34,7 @@ export async function importEtcd(options: ImportOptions): Promise<ImportResult> 
   const { target, fence, tell, signal } = parts;
   const source = await connect(parts);
   if (isDone(parts, source)) return await earlierResult(parts);
-  if ((await target.untilCapable()) === source)
+  if ((await target.clusterId()) === source)
     throw new LatticeError("invalid-argument", "--from and --endpoints name the same cluster");
   if (await ofEtcd(() => fence.isRaisedByOther()))
     tell({ kind: "warning", text: `etcd refuses writes because of an unfinished switch: ${HOW_TO_UNFENCE}` });

@@ -1,6 +1,5 @@
 /** The Lattice cluster that receives an import. Steps are sent one at a time, in the order of the calls. */
 import { randomBytes } from "node:crypto";
-import { setTimeout as delay } from "node:timers/promises";
 import { EtcdError, GrpcCode } from "@lattice/etcd-proto";
 import { LatticeError } from "@lattice/model";
 import { keyOf, type StoredChange } from "@lattice/mvcc";
@@ -9,13 +8,7 @@ import type { ClusterClient } from "../../client/index.ts";
 import { Import, ImportState, type ImportStep, type StagedRow } from "../../gen/lattice/cluster/v1/import.ts";
 import { portions } from "../../restore/portions.ts";
 import { keyText } from "../../restore/unsupported-change.ts";
-import {
-  HASH_TIMEOUT_MS,
-  IMPORT_VERSION,
-  STEP_BYTES_MAX,
-  VERSION_POLL_MS,
-  VERSION_WAIT_MS,
-} from "../limits.ts";
+import { HASH_TIMEOUT_MS, STEP_BYTES_MAX } from "../limits.ts";
 import { importRefusal } from "../target/import-errors.ts";
 
 const [GET, ADVANCE] = Import.methods as [MethodInfo, MethodInfo];
@@ -43,17 +36,8 @@ export class ImportTarget {
     return this.#ownRuns.has(this.state.run);
   }
 
-  /** Returns the cluster's id once its version allows imports. */
-  async untilCapable(): Promise<bigint> {
-    for (const patience = AbortSignal.timeout(VERSION_WAIT_MS); ;) {
-      const { release, header } = await this.#client.maintenance.status({}, this.#options);
-      if (release!.clusterVersion >= IMPORT_VERSION) return header!.clusterId;
-      if (patience.aborted)
-        throw unsupported(
-          `an import needs cluster version ${IMPORT_VERSION}: start or update all members (see: cluster status)`,
-        );
-      await delay(VERSION_POLL_MS, undefined, this.#options);
-    }
+  async clusterId(): Promise<bigint> {
+    return (await this.#client.maintenance.status({}, this.#options)).header!.clusterId;
   }
 
   async refresh(): Promise<void> {
@@ -64,9 +48,7 @@ export class ImportTarget {
       this.state = (await this.#client.call(GET, {}, this.#options)) as ImportState;
     } catch (error) {
       if (!(error instanceof EtcdError) || error.code !== GrpcCode.UNIMPLEMENTED) throw error;
-      throw unsupported(
-        "--endpoints names etcd or an older Lattice, which cannot import: name the new cluster",
-      );
+      throw unsupported("--endpoints names etcd, which cannot import: name the new cluster");
     }
   }
 

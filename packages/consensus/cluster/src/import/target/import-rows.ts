@@ -1,5 +1,5 @@
 /**
- * Storage of an import, in the meta table. A new table would make states unreadable for release 0.1.
+ * Storage of an import, in the meta table.
  *
  *   import                    → `ImportState`
  *   import/ ‖ kind u8 ‖ key   → a staged lease, user or role

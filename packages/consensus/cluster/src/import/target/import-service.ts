@@ -8,7 +8,6 @@ import { RequestKind } from "../../machine/request.ts";
 import type { MemberParts } from "../../member/member-parts.ts";
 import type { ServiceMethods } from "../../services/member-port.ts";
 import { asGrpcError, decodeMessage, unaryMethod } from "../../services/unary-method.ts";
-import { IMPORT_VERSION } from "../limits.ts";
 import { readImport } from "./import-rows.ts";
 
 type Parts = Pick<MemberParts, "machine" | "port" | "gate" | "space">;
@@ -34,13 +33,12 @@ async function stateOf({ machine, port }: Parts, call: CallContext): Promise<Imp
 }
 
 async function advance(
-  { machine, port, gate, space }: Parts,
+  { port, gate, space }: Parts,
   bytes: Uint8Array,
   call: CallContext,
 ): Promise<ImportState> {
   port.admit(call);
   await gate.admitAdministrator(call);
-  if (machine.versions.inForce < IMPORT_VERSION) throw EtcdError.of("notCapable");
   // A step may have many elements, so only that of an administrator is decoded.
   const step = decodeMessage(ImportStep, bytes, ELEMENT_COUNT_MAX);
   const body = ImportStep.toBinary(step);

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
 import { logIndex, membershipOf, membersOf, NO_INDEX, type MemberId } from "@lattice/raft";
 import type { Bootstrap } from "@lattice/raft-node";
-import { claimDirectory, type ClaimedDirectory } from "@lattice/storage";
+import { claimDirectory, refuseOthersDirectory, type ClaimedDirectory } from "@lattice/storage";
 import { ASK_MS } from "../../limits.ts";
 import { encodeMember, type MemberRow } from "../../machine/member-rows.ts";
 import { encodeRequest, RequestKind } from "../../machine/request.ts";
@@ -32,9 +32,9 @@ const ETCD_CONTENTS = ["member/snap", "member/wal"];
 
 /** Throws `in-use`, `disk-full`, or `failed-precondition` if the directory cannot be used. */
 export function lockDirectory(directory: string): ClaimedDirectory {
-  const databases = stateFiles(join(directory, "state"));
+  refuseOthersDirectory(directory, { owner: "a cluster member" });
   const whatToDo = "stop that process first";
-  return claimDirectory({ directory, lock: LOCK_NAME, whatToDo, databases, contents: CONTENTS });
+  return claimDirectory({ directory, lock: LOCK_NAME, whatToDo, contents: CONTENTS });
 }
 
 /** Whether a file is the lock of a data directory, which can remain after a crash. */

@@ -1,12 +1,19 @@
+import { EtcdError } from "@lattice/etcd-proto";
 import type { RaftNode } from "@lattice/raft-node";
 import type { AuthGate } from "../../auth/auth-gate.ts";
 import type { EtcdMachine } from "../../machine/etcd-machine.ts";
 import type { Outcome } from "../../machine/outcome.ts";
 import { RequestKind } from "../../machine/request.ts";
-import { requireCreatable, requireSchema, type OtherMembers } from "../../store/known-types.ts";
+import {
+  RAISING_VERSION,
+  requireCreatable,
+  requireSchema,
+  type OtherMembers,
+} from "../../store/known-types.ts";
 import { commandAtLeader, serveCommands } from "../../store/leader-commands.ts";
 import { StoreHost } from "../../store/store-host.ts";
 import { encodeStoreRequest, type StoreOutcome } from "../../store/store-request.ts";
+import { FIRST_LAYOUT } from "../../store/store-rows.ts";
 import type { LeaderCalls } from "../leader-calls.ts";
 import type { Leadership } from "../leadership.ts";
 import type { MemberList } from "../membership/member-list.ts";
@@ -30,11 +37,7 @@ export interface OpenStoreHostOptions {
 /** Opens the typed stores of this member, and answers the commands that other members send to it as the leader. */
 export function openStoreHost(options: OpenStoreHostOptions): StoreHost {
   const { clusterId, machine, node, port, leadership, leaderCalls, members, space, gate } = options;
-  const otherMembers = (): OtherMembers => ({
-    others: members.others,
-    versions: node.versions,
-    clusterVersion: machine.versions.inForce,
-  });
+  const otherMembers = (): OtherMembers => ({ others: members.others, versions: node.versions });
   const host = new StoreHost({
     clusterId,
     types: machine.storeTypes,
@@ -47,9 +50,13 @@ export function openStoreHost(options: OpenStoreHostOptions): StoreHost {
     readBarrier: () => port.readBarrier(),
     atLeader: (store, method, message) => commandAtLeader(leaderCalls, { store, method, message }),
     isLeader: () => leadership.isOwn,
-    clusterVersion: () => machine.versions.inForce,
     requireSchema: (type, schema) => requireSchema({ type, schema }, otherMembers()),
-    requireCreatable: (type) => requireCreatable(type, otherMembers()),
+    requireCreatable: (type) => {
+      // A leader of the previous release raises the version only when all members have connected. The caller retries.
+      if (machine.versions.inForce < RAISING_VERSION && (type.layout ?? FIRST_LAYOUT) !== FIRST_LAYOUT)
+        throw EtcdError.of("notCapable");
+      requireCreatable(type, otherMembers());
+    },
     onFull: options.onFull,
     gate,
     checker: { auth: machine.auth, leaseKeys: (id, from) => machine.keys.leaseKeys(id, from) },

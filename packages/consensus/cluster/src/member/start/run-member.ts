@@ -35,6 +35,8 @@ import { warnOfLostPeers } from "../../warnings/warn-of-lost-peers.ts";
 import { compactAutomatically } from "../compaction/auto-compaction.ts";
 import type { MemberIdentity } from "./claim-directory.ts";
 import { createStores } from "./create-stores.ts";
+import { idText } from "./identity.ts";
+import { findRelease } from "../membership/find-release.ts";
 import { LimitReports } from "../../warnings/limit-reports.ts";
 import { LocalMember } from "../local-member.ts";
 import type { MemberParts } from "../member-parts.ts";
@@ -134,6 +136,9 @@ async function startNode(
         }),
       timelineFile: timelineFile(join(dataDirectory, "log")),
       about: encodeKnownTypes(machine.storeTypes.values()),
+      nameOf: (other) =>
+        [...machine.members, ...known.rows].find((row) => row.id === other)?.name || idText(other),
+      findRelease: (other, signal) => findRelease(peers!, other, signal),
       snapshots: snapshotDirectory(join(dataDirectory, "snapshot")),
       connect: async (events) =>
         (peers = await listenToPeers(options, identity, {
@@ -176,6 +181,7 @@ async function startNode(
         stateReplaced: ({ index }) =>
           log("info", `its state came from the leader, as a snapshot of entry ${index}`),
         paused: (why) => log("warn", `is inactive for now: ${why.message}${roomAdvice(dataDirectory)}`),
+        memberRefused: (why) => log("warn", why),
         leaseRefused: (by) =>
           log(
             "warn",

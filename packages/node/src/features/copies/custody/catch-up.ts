@@ -37,16 +37,25 @@ export async function syncAcrossSwitches(
 /**
  * Syncs a store and those below it with the connected members, and with the keepers. Resolves with whether each now shows all that
  * one of them had. A store that nobody else keeps needs no sync.
+ *
+ * `brief` is for a caller that has dialled already. It waits for no keeper, and skips the sessions that have nothing to send. With
+ * `store`, it also leaves out the stores below. It leaves out each peer for which `isSilent` is true.
  */
 export async function catchUp(
   top: Store,
-  ports: CatchUpPorts & { readonly signal: AbortSignal },
+  ports: CatchUpPorts & { readonly signal: AbortSignal; readonly isSilent?: (peer: PubKey) => boolean },
+  brief?: "store" | "family",
 ): Promise<boolean> {
   const { catalog, adoption, membership, connector, receipts, signal } = ports;
   const root = catalog.openRootOf(top);
   const isCurrent = async (first: Store): Promise<boolean> => {
-    connector.retrySoon(first);
-    const peers = [...connector.sessions(root).map(({ peer }) => peer), ...membership.keepersOf(first)];
+    const connected = connector.sessions(catalog.openRootOf(first)).map(({ peer }) => peer);
+    const isSame = (peer: PubKey): boolean =>
+      first.history.unsent.isEmpty && connector.session(first, peer)?.isSame === true;
+    const peers = brief
+      ? connected.filter((peer) => !isSame(peer) && ports.isSilent?.(peer) !== true)
+      : [...connected, ...membership.keepersOf(first)];
+    if (!brief || peers.length > 0) connector.retrySoon(first);
     const distinct = [...new Map(peers.map((peer) => [bytesKey(peer), peer])).values()];
     const { store, synced } = await syncAcrossSwitches(first, distinct, ports);
     signal.throwIfAborted();
@@ -56,6 +65,7 @@ export async function catchUp(
       outcome.kind === "synced" && (outcome.same || store.history.floating.count() === 0);
     return (
       synced.some(hasAll) ||
+      peers.length < connected.length ||
       membership.peersOf(store).every((peer) => receipts.isCertainlyAbsent(store, peer))
     );
   };
@@ -66,7 +76,8 @@ export async function catchUp(
   const done = new Set([bytesKey(root.id)]);
   for (;;) {
     const now = catalog.get(top.id)?.store ?? top;
-    const due = familyOf(catalog, now).open.filter(({ store }) => !done.has(bytesKey(store.id)));
+    const parts = familyOf(catalog, now).open.slice(0, brief === "store" ? 1 : undefined);
+    const due = parts.filter(({ store }) => !done.has(bytesKey(store.id)));
     if (due.length === 0) return now.isOpen;
 
     for (const { store } of due) done.add(bytesKey(store.id));

@@ -13,7 +13,6 @@ import type { Store, Tip } from "@lattice/kernel";
 import { hasCircles, mayOweCircleKeys } from "@lattice/keyring";
 import { bytesKey, nextAbort, withTimeout, type PubKey } from "@lattice/model";
 import { fitTips, isWithdrawal, peerDigest, type SyncSession } from "@lattice/sync";
-import { isRelease01 } from "../../../compat/old-releases.ts";
 import type { Inventory } from "../../../stores/inventory.ts";
 import { CONFIRM_MS, FILES_OFFER_MS } from "../../../limits.ts";
 import { confirms } from "../receipts/receipt-counts.ts";
@@ -22,6 +21,9 @@ import type { Entry } from "../../../stores/store-catalog.ts";
 import { familyOf, type OpenPart } from "./family.ts";
 import type { Risk } from "./risk.ts";
 import type { MemberPorts } from "../receipts/member-ports.ts";
+
+/** A program that keeps writing never has all its writes confirmed, so it ends in a refusal. */
+const ATTEMPTS_MAX = 3;
 
 export interface CopyGuardOptions extends MemberPorts {
   readonly inventory: Inventory;
@@ -53,16 +55,22 @@ export class CopyGuard {
   /** Returns what keeps this node from giving up a store and those below it; empty if it has done so. */
   async release(top: Entry, options: ReleaseOptions): Promise<Risk[]> {
     const { catalog, repairs } = this.#options;
-    for (;;) {
+    for (let attempt = 1; ; attempt++) {
       await repairs.whenAllSwitched();
       const now = catalog.get(top.row.id) ?? top;
       if (now.store !== undefined && hasCircles(now.store)) await this.#options.passCircleKeysOn(now.store);
       const stores = catalog.subtree(now).flatMap(({ store }) => store ?? []);
       // A switch opens a new `Store`, which has withdrawn nothing. So the steps start again.
       const hasSwitched = (): boolean => stores.some((store) => repairs.isReplaced(store));
+      // The node also writes by itself, such as a new key after a removal. The members are then asked again.
+      const ownTips = new Map(stores.map((store) => [store, ownTipOf(store)]));
+      const hasWritten = (): boolean =>
+        stores.some((store) => store.isOpen && ownTipOf(store) !== ownTips.get(store));
       try {
         const risks = await this.#release(now, stores, options);
-        if (risks.length === 0 || !hasSwitched()) return risks;
+        if (risks.length === 0) return risks;
+        const isWorthAnotherAttempt = hasSwitched() || (hasWritten() && attempt < ATTEMPTS_MAX);
+        if (!isWorthAnotherAttempt) return risks;
       } catch (error) {
         if (options.signal?.aborted === true || !hasSwitched()) throw error;
       }
@@ -148,7 +156,7 @@ export class CopyGuard {
     await this.#awaitReceipts(store, tips, signal);
     const present = await this.#pingMembers(store, signal);
     if (tips.every((tip) => present.some(({ peer }) => this.#confirms(store, peer, tip)))) return true;
-    // Release 0.1 has no receipts and cannot delete a store. A receipt may also be too small for all forks.
+    // A receipt may be too small for all forks.
     return present.some(({ peer, hasSameSet }) => hasSameSet && this.#staysWithoutReceipt(store, peer));
   }
 
@@ -171,11 +179,6 @@ export class CopyGuard {
     const { receipts, membership } = this.#options;
     const areHeld = (): boolean => {
       const sessions = this.#sessions(store);
-      const isOldReleaseInSync = ({ peer, isSame }: SyncSession): boolean =>
-        isSame &&
-        this.#staysWithoutReceipt(store, peer) &&
-        isRelease01(this.#options.inventory.software(peer));
-      if (sessions.some(isOldReleaseInSync)) return true;
       return fitTips(tips).every((tip) => sessions.some(({ peer }) => this.#confirms(store, peer, tip)));
     };
     if (membership.peersOf(store).length > 0)
@@ -203,12 +206,11 @@ export class CopyGuard {
     return receipt !== undefined && confirms(store.history.local, receipt, [tip]);
   }
 
-  /** Whether a peer keeps the store although no receipt can show all of it: it sends none, or the tips do not fit in one. */
+  /** Whether a peer keeps the store although no receipt can show all of it, because the tips do not fit in one. */
   #staysWithoutReceipt(store: Store, peer: PubKey): boolean {
     const receipt = this.#options.receipts.exchangeOf(store).presentReceipt(peer);
     const hasTooManyTips = fitTips(store.history.local.tips()).length < store.history.local.tips().length;
-    if (receipt === undefined) return isRelease01(this.#options.inventory.software(peer));
-    return hasTooManyTips && !isWithdrawal(receipt);
+    return receipt !== undefined && hasTooManyTips && !isWithdrawal(receipt);
   }
 
   #sessions(store: Store): SyncSession[] {

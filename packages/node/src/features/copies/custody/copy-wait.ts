@@ -18,7 +18,9 @@ export interface WaitOptions {
    * ago, only the store's own writes, and its files without a second copy.
    */
   readonly scope: "family" | "write";
-  /** Further files of the top store. */
+  /** For the root of a team, the child with its data. Each scope covers it too. */
+  readonly data?: Store;
+  /** Further files of the top store, or of `data`. */
   readonly files?: readonly FileRef[];
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;

@@ -214,8 +214,10 @@ export class Custody {
   /** Waits until enough members hold the data, or the time is up. Returns the open stores, the top one first. */
   async wait(top: Store, options: WaitOptions): Promise<(OpenPart & Waited)[]> {
     const { open } = familyOf(this.#options.catalog, top);
-    const waiting = (options.scope === "family" ? open : open.slice(0, 1)).map(async (part) => {
-      const wish = part.store === top ? { ...options, isTop: true } : { ...options, files: [], isTop: false };
+    const { scope, data = top, files = [] } = options;
+    const parts = open.filter(({ store }, at) => scope === "family" || at === 0 || store === data);
+    const waiting = parts.map(async (part) => {
+      const wish = { ...options, files: part.store === data ? files : [], isTop: part.store === top };
       return { ...part, ...(await this.#waitAcrossSwitches(part.store, wish)) };
     });
     return await Promise.all(waiting);

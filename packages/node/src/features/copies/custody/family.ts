@@ -1,7 +1,8 @@
 /** A store and all stores below it, except destroyed children, whether this node has them or not. */
 import type { Store } from "@lattice/kernel";
 import type { Hash, Reason } from "@lattice/model";
-import { childrenOf } from "../../../stores/child-stores.ts";
+import { childrenOf } from "../../../stores/children/child-stores.ts";
+import { isNamedAsData } from "../../../stores/children/data-child-name.ts";
 import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
 
 /** Each list has parents before their children. */
@@ -15,7 +16,7 @@ export interface Family {
 }
 
 export interface OpenPart {
-  /** See `StoreCatalog.pathOf`. */
+  /** See `StoreCatalog.pathOf`. Below its root, the data of a team has the path of the team. */
   readonly path: string;
   readonly store: Store;
 }
@@ -39,7 +40,8 @@ export function familyOf(catalog: StoreCatalog, top: Store): Family {
     for (const child of childrenOf(entry, catalog)) {
       const { genesisHash } = child;
       if (child.status === "destroyed") continue;
-      if (hasBegun(child.entry)) visit(child.entry!, child.path);
+      if (hasBegun(child.entry))
+        visit(child.entry!, isNamedAsData(catalog, child.entry!) ? path : child.path);
       else if (store !== undefined) family.absent.push({ path: child.path, parent: store, genesisHash });
     }
   };

@@ -1,4 +1,8 @@
-/** When this node fetches the files of each store. A store follows its parent unless it has a mode of its own. */
+/**
+ * When this node fetches the files of each store. A store follows its parent unless it has a mode of its own.
+ *
+ * Without a keeper, the devices are each other's only backup, so each fetches all files by default. A page has too little room.
+ */
 import type { FetchMode } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
 import type { Transport } from "@lattice/net";
@@ -13,35 +17,30 @@ export interface FetchModesOptions {
   readonly wakeFiles: (store: Store) => void;
   readonly membership: Membership;
   readonly transport: Transport;
-  readonly account: { readonly root: Store | undefined; teams(): Store[]; includes(root: Store): boolean };
 }
 
 export class FetchModes {
   readonly #options: FetchModesOptions;
-  /** The roots of the account that have no keeper. Only its devices can outlast each other there, so they fetch all files. */
-  readonly #unkept = new WeakSet<Store>();
+  /** The roots that had a keeper when `follow` last looked. */
+  readonly #kept = new WeakSet<Store>();
 
   constructor(options: FetchModesOptions) {
     this.#options = options;
   }
 
   of(store: Store): FetchMode {
-    const { catalog } = this.#options;
+    const { catalog, membership, transport } = this.#options;
     for (let entry = catalog.entryOf(store); entry !== undefined; entry = catalog.parentOf(entry.row))
       if (entry.row.fetch !== undefined) return entry.row.fetch;
-    return this.#unkept.has(catalog.rootOf(store)?.store ?? store) ? "always" : "on-demand";
+    return transport.isPage === true || membership.keepersOf(store).length > 0 ? "on-demand" : "always";
   }
 
-  /** To be called when the keepers of a root may have changed, or the teams that it lists as the account. */
+  /** To be called when a root may have lost its last keeper. */
   follow(root: Store): void {
-    const { account, catalog, wakeFiles, membership, transport } = this.#options;
-    if (root.parent !== undefined || !root.isOpen || transport.isPage === true) return;
-    if (root === account.root) for (const team of account.teams()) this.follow(team);
-    if (membership.keepersOf(root).length > 0 || !account.includes(root)) this.#unkept.delete(root);
-    else if (!this.#unkept.has(root)) {
-      this.#unkept.add(root);
-      for (const each of [root, ...catalog.below(root)]) wakeFiles(each);
-    }
+    const { catalog, wakeFiles, membership } = this.#options;
+    if (root.parent !== undefined || !root.isOpen) return;
+    if (membership.keepersOf(root).length > 0) this.#kept.add(root);
+    else if (this.#kept.delete(root)) for (const each of [root, ...catalog.below(root)]) wakeFiles(each);
   }
 
   /** Also sets it for all stores below, except with `keepsBelow` for those that have a mode of their own. */

@@ -26,7 +26,6 @@ import type { Inventory } from "../../../stores/inventory.ts";
 import { AWAY_MS, CONFIRM_MS, RECEIPT_LAG_MS, RECEIPTS_REFRESH_MS } from "../../../limits.ts";
 import { commonFrontier, confirmedSeqs, confirms, lackedCount, unconfirmedCount } from "./receipt-counts.ts";
 import type { WaitLimit } from "./receipts.ts";
-import { isRelease01 } from "../../../compat/old-releases.ts";
 import type { LastSeen } from "../../../sessions/last-seen.ts";
 import type { MemberPorts } from "./member-ports.ts";
 
@@ -47,8 +46,6 @@ export interface Copy {
 
 /** The part of this node's log that another member holds. */
 export interface MemberHolding extends Member, Copy {
-  /** Its software sends no receipts. */
-  readonly isOutdated: boolean;
   /** It has a session about the store or about its root. */
   readonly isOnline: boolean;
   /** Its last session, receipt or write; 0 if there was none. */
@@ -99,6 +96,11 @@ export class Holdings {
   copies(store: Store): Map<string, Copy> {
     const writes = ownWrites(store);
     return new Map(this.#heardFrom(store).map((key) => [bytesKey(key), this.#copy(store, key, writes)]));
+  }
+
+  /** The copy of one member or keeper. */
+  holdingOf(store: Store, member: PubKey): Copy {
+    return this.#copy(store, member, ownWrites(store));
   }
 
   /** The members whose receipts name writes that this node lacks, by `bytesKey`. */
@@ -225,9 +227,7 @@ export class Holdings {
     const isCurrent = (peer: PubKey): boolean => {
       if (receipts.isAbsent(store, peer)) return true;
       const receipt = this.#receipt(store, peer);
-      return receipt === undefined
-        ? this.#isOutdated(store, peer)
-        : lackedCount(store.history.local, receipt) === 0;
+      return receipt !== undefined && lackedCount(store.history.local, receipt) === 0;
     };
     await receipts.until(store, () => peers.every(isCurrent), { timeoutMs: RECEIPTS_REFRESH_MS });
   }
@@ -275,7 +275,6 @@ export class Holdings {
     return {
       ...member,
       ...this.#copy(store, key, writes),
-      isOutdated: this.#isOutdated(store, key),
       isOnline: this.#isOnline(store, key),
       activeMs: this.activeMs(store, key),
     };
@@ -324,17 +323,8 @@ export class Holdings {
 
   #receipt(store: Store, member: PubKey): Receipt | undefined {
     const { receipts } = this.#options;
-    const isVoid = this.#isOutdated(store, member) || receipts.isAbsent(store, member);
-    const receipt = isVoid ? undefined : receipts.of(store, member);
+    const receipt = receipts.isAbsent(store, member) ? undefined : receipts.of(store, member);
     return receipt && receipts.isDoubted(receipt) ? undefined : receipt;
-  }
-
-  /** A member that went back to release 0.1 cannot replace its last receipt, so that one does not count. */
-  #isOutdated(store: Store, member: PubKey): boolean {
-    const { inventory, receipts, lastSeen } = this.#options;
-    if (!isRelease01(inventory.software(member))) return false;
-    const receipt = receipts.of(store, member);
-    return receipt === undefined || receipts.signedMs(receipt) <= lastSeen.heardMs(member);
   }
 
   /**

@@ -33,6 +33,7 @@ const ELSEWHERE = reason`forward its port and ${advice("connect", "connect to it
 export function routeText(facts: ConnectionFacts): string {
   const { isConnected, route, nextTryInMs, nameOf, neighbours, failure } = facts;
   if (facts.lacksChild === true) return "online, without this store";
+  if (!isConnected && failure?.kind === "refused" && failure.code === OUTDATED) return "needs an update";
   if (facts.isPage === true) {
     if (isConnected) return "page";
     const via = viaOf(facts);

@@ -30,6 +30,8 @@ export function entryWarnings(entry: Entry, { features }: Pick<WarningSources, "
 
 function problemsOf({ store, problem }: Entry): Reason[] {
   if (store === undefined) return [problem];
+  const importing = store.gate.find("importing");
+  if (importing !== undefined) return [blockReason(importing)];
   return [store.gate.find("disk-full"), store.gate.find("needs-update")].flatMap((block) =>
     block ? coded(block.kind === "disk-full" ? block.kind : "update-needed", {}, blockReason(block)) : [],
   );

@@ -1,8 +1,26 @@
 /** Compares the writes that the header of an export names with those of a store. */
 import { toTip } from "@lattice/kernel/internal";
-import { bytesKey, ID_BYTES, type IntentionId } from "@lattice/model";
-import type { Store } from "@lattice/kernel";
+import { bytesKey, ID_BYTES, sha256, type Hash, type IntentionId } from "@lattice/model";
+import { parseGenesis, verifyGenesis, type Store } from "@lattice/kernel";
 import type { daemon } from "@lattice/proto";
+import type { StoreCatalog } from "../../../stores/store-catalog.ts";
+
+/** Whether this node has all writes of an export. Nobody misses those of destroyed children. */
+export function holdsExport(catalog: StoreCatalog, { stores }: daemon.ExportHeader): boolean {
+  const destroyed = new Set<string>();
+  // Parents come before their children.
+  return stores.every(({ genesis, genesisSignature: signature, tips }) => {
+    const hash = sha256(genesis);
+    const parentHash = parseGenesis(verifyGenesis({ body: genesis, signature }, hash)).parent as Hash;
+    const parent = catalog.byGenesis(parentHash);
+    if (parent ? catalog.isDestroyed(hash, parent.row) : destroyed.has(bytesKey(parentHash))) {
+      destroyed.add(bytesKey(hash));
+      return true;
+    }
+    const store = catalog.byGenesis(hash)?.store;
+    return store !== undefined && holdsAll(store, tips);
+  });
+}
 
 /** Whether each of the writes is in the store's log, or covered by its snapshot. */
 export function holdsAll({ history }: Store, tips: readonly daemon.ExportedTip[]): boolean {

@@ -23,9 +23,10 @@ import {
 } from "@lattice/model";
 import type { Files, Reference, StoreFiles } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
-import { cipherOf, toExportedTip, toTip, type ExportContent } from "@lattice/kernel/internal";
+import { blockError, cipherOf, toExportedTip, toTip, type ExportContent } from "@lattice/kernel/internal";
 import type { daemon } from "@lattice/proto";
 import { familyOf, type Family, type OpenPart } from "../../copies/custody/family.ts";
+import type { PartialJoins } from "../../copies/custody/partial-joins.ts";
 import type { Holdings } from "../../copies/receipts/holdings.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { Inventory } from "../../../stores/inventory.ts";
@@ -33,11 +34,13 @@ import type { Listings } from "../../../stores/listings.ts";
 import type { Repairs } from "../../../stores/repairs.ts";
 import type { Pruning } from "../pruning/pruning.ts";
 import type { Reach } from "../../../reach/reach.ts";
+import { holdsExport } from "./exported-tips.ts";
 
 interface ExporterOptions {
   readonly catalog: StoreCatalog;
   readonly inventory: Inventory;
   readonly holdings: Holdings;
+  readonly partialJoins: PartialJoins;
   readonly files?: Files | undefined;
   readonly signer: Signer;
   readonly clock: Clock;
@@ -47,7 +50,7 @@ interface ExporterOptions {
   readonly pruning: Pruning;
 }
 
-interface ExportOptions extends Pick<daemon.ExportRequest, "since" | "acceptAhead"> {
+interface ExportOptions extends Pick<daemon.ExportRequest, "since" | "acceptAhead" | "replaces"> {
   readonly signal: AbortSignal;
 }
 
@@ -89,8 +92,8 @@ export class Exporter {
   }
 
   /** Fixes the content of an export. Later writes are not part of it. */
-  async begin(top: Store, { since, acceptAhead, signal }: ExportOptions): Promise<Export> {
-    const { signer, clock, reach, repairs } = this.#options;
+  async begin(top: Store, { since, acceptAhead, replaces, signal }: ExportOptions): Promise<Export> {
+    const { catalog, signer, clock, reach, repairs } = this.#options;
     const warnings: string[] = [];
     const files = await this.#openFiles(top);
     const whole = this.#listedFamilyOf(top);
@@ -107,6 +110,11 @@ export class Exporter {
       throw new LatticeError(
         "invalid-argument",
         "the earlier export is of another store: choose an export of this one",
+      );
+    if (replaces !== undefined && !holdsExport(catalog, replaces))
+      throw new LatticeError(
+        "conflict",
+        "the export to replace has writes that this node lacks: import it first, or keep both",
       );
     if (!acceptAhead) family.forEach(assertNotAhead);
     if (top.parent !== undefined)
@@ -178,18 +186,19 @@ export class Exporter {
 
   /** Throws if a store with data is not open, because a repair may bring it back. */
   #missingIn({ open, closed: [closed], absent, unlisted }: ListedFamily): string[] {
-    const { catalog, holdings, pruning } = this.#options;
+    const { catalog, holdings, pruning, partialJoins } = this.#options;
     if (closed !== undefined)
       throw new LatticeError(
         "failed-precondition",
         reason`the child store "${closed.path}" is not open: ${closed.problem}`,
       );
+    if (open.some(({ store }) => store.gate.find("importing"))) throw blockError({ kind: "importing" });
     const partial = open.flatMap(({ store, path }) => {
       const { isReturning, isRecovering } = catalog.entryOf(store)!.row;
       const gap = pruning.gapOf(store);
       if (gap === "archived-writes")
         return `writes in "${path}" that are only in the exporting node's archives`;
-      if (isReturning === true || isRecovering || holdings.isBehind(store))
+      if (isReturning === true || isRecovering || holdings.isBehind(store) || partialJoins.isPartial(store))
         return `writes in "${path}" that have not reached the exporting node yet`;
       if (store.gate.find("locked") && store.type.files)
         return `the files of writes in "${path}" whose key is missing`;

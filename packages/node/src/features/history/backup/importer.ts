@@ -147,7 +147,9 @@ export class Importer implements NodeFeature {
 
   async #prepare(store: Store, target: daemon.ExportedStore): Promise<void> {
     const hasOwnWrites = !holdsAll(store, ownTipsIn(target, store));
-    await this.#options.restores.noteBatch(store, { hasOwnWrites });
+    const { restores } = this.#options;
+    await restores.noteBatch(store, { hasOwnWrites });
+    if (!holdsAll(store, target.tips)) await restores.notePartial(store, { hasOwnWrites });
     await store.history.unsent.noteExported();
     // A write before the rest of this node's own chain has arrived would fork it.
     this.#ownSeqs.set(bytesKey(store.id), ownSeqIn(target, store));
@@ -177,7 +179,7 @@ export class Importer implements NodeFeature {
 
   /** Throws unless this node has everything that the exporter had. */
   async finish(header: daemon.ExportHeader): Promise<{ entry: Entry; warnings: Reason[] }> {
-    const { catalog, reach, restores, repairs } = this.#options;
+    const { catalog, reach, restores, repairs, stores } = this.#options;
     const top = await this.#open(topOf(header));
     if (top === undefined) {
       const target = topOf(header);
@@ -200,6 +202,9 @@ export class Importer implements NodeFeature {
         this.#ownSeqs.delete(bytesKey(now.id));
         now.ownChain.dropClaim("import");
         const refusal = this.#refusalOf(now, target);
+        // A store that has refused the file is as it was before.
+        if (refusal !== undefined && now.history.local.summary().count > 1)
+          await stores.noteWhole(now, "import");
         if (refusal === undefined) notes.push(...(await this.#finishStore(now, target)));
         // A sync can make this node a member before the import ends, which changes the advice.
         else refusals.push(() => (now.isOpen && this.#refusalOf(now, target)) || refusal);
@@ -212,8 +217,9 @@ export class Importer implements NodeFeature {
   }
 
   async #finishStore(store: Store, target: daemon.ExportedStore): Promise<Reason[]> {
-    const { connector, features, returns, pruning } = this.#options;
+    const { connector, features, returns, pruning, stores } = this.#options;
     if (!holdsAll(store, target.tips)) throw invalid(`some writes of ${labelOf(target)} are missing`);
+    await stores.noteWhole(store);
     await returns.noteRestored(store);
     await features.emit("onImported", store);
     connector.retryNow(store);
@@ -269,7 +275,8 @@ export class Importer implements NodeFeature {
     await parent?.state?.rebuilt();
     if (this.#isDestroyed(target)) return undefined;
     await this.#options.rebuilds.restore(hash, offeredGenesis(target));
-    if (parent === undefined) await stores.begin(offeredGenesis(target), { inviter: undefined });
+    if (parent === undefined)
+      await stores.begin(offeredGenesis(target), { inviter: undefined, partial: "import" });
     else if (lists(parent, hash)) await adoption.adopt(parent, offeredGenesis(target));
     return this.#find(hash);
   }

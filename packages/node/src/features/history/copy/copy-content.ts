@@ -84,7 +84,7 @@ export async function copyHistory(from: Store, to: Store, { signal, rewrite }: C
 }
 
 /** Waits until an encrypted store has a key to write with. Without one, `submit` would not add its write to the log at once. */
-async function whenKeyed(store: Store): Promise<void> {
+export async function whenKeyed(store: Store): Promise<void> {
   let keying = cipherOf(store)?.whenReady();
   while (keying) {
     await keying;
@@ -93,7 +93,7 @@ async function whenKeyed(store: Store): Promise<void> {
 }
 
 /** Returns undefined if the op is not of the store's type or has no effect. */
-function payloadOf({ state, system, type }: Store, intention: Intention): object | undefined {
+export function payloadOf({ state, system, type }: Store, intention: Intention): object | undefined {
   const { id } = intention;
   const op = decodeOps(intention)?.op;
   if (op?.oneofKind !== "app" || op.app.schema > type.schema) return undefined;

@@ -9,6 +9,8 @@ interface Pair {
   readonly target: StoreFiles;
 }
 
+export type NewHashes = ReadonlyMap<string, Uint8Array>;
+
 interface Fetching {
   readonly signal: AbortSignal;
   readonly isPassive: boolean;
@@ -24,13 +26,26 @@ export async function fetchFiles(source: StoreFiles, signal: AbortSignal): Promi
  * For a copy that has other keys, or none. The files then get other hashes, so they come before the writes. Returns the function that
  * puts the new hashes into a payload.
  */
-export async function recodeFiles({ source, target }: Pair, signal: AbortSignal): Promise<Rewrite> {
+export async function recodeFiles(pair: Pair, signal: AbortSignal): Promise<Rewrite> {
+  return rewriteOf(await recodeEach(pair, (await pair.source.status()).files, signal));
+}
+
+/** Returns the new hash of each file that was available, by the `bytesKey` of its old one. */
+export async function recodeEach(
+  { source, target }: Pair,
+  files: readonly FileStatus[],
+  signal: AbortSignal,
+): Promise<NewHashes> {
   const newHashes = new Map<string, Uint8Array>();
-  await namesOfLost((await source.status()).files, signal, async (file, how) => {
+  await namesOfLost(files, signal, async (file, how) => {
     const hashes: Uint8Array[] = [];
     for await (const chunk of source.fetcher.read(file, how)) hashes.push(await target.addChunk(chunk));
     newHashes.set(bytesKey(file.hash), (await target.addFile(file.size, hashes)).hash);
   });
+  return newHashes;
+}
+
+export function rewriteOf(newHashes: NewHashes): Rewrite {
   const rewrite = (value: unknown): unknown => {
     if (value instanceof Uint8Array)
       return (value.length === HASH_BYTES && newHashes.get(bytesKey(value))) || value;

@@ -9,7 +9,7 @@ import { isJsonStoreType } from "@lattice/store";
 import type { Files } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
 import { blockError, cipherOf } from "@lattice/kernel/internal";
-import { childrenOf, type ChildStore } from "../../../stores/child-stores.ts";
+import { childrenOf, type ChildStore } from "../../../stores/children/child-stores.ts";
 import type { Lifecycle } from "../../membership/lifecycle/lifecycle.ts";
 import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { NameClashes } from "../../../stores/name-clashes.ts";
@@ -24,6 +24,7 @@ import { checkStoreName } from "../../../stores/store-name.ts";
 import type { FillTeam } from "../../secrecy/keepers/team-founder.ts";
 import { copyHistory, copyState, StateChanged, type Rewrite } from "./copy-content.ts";
 import { copyFiles, fetchFiles, recodeFiles } from "./copy-files.ts";
+import { isMovedInto } from "./move-notes.ts";
 import { CopyReport } from "./copy-report.ts";
 
 export interface CopyRequest {
@@ -227,9 +228,14 @@ class Copier {
   async #fill(original: Original, to: Store, create: CreateStore): Promise<void> {
     const { store: from, path, children } = original;
     const { files } = this.#options;
-    const both = from.type.files && files && { source: await files.of(from), target: await files.of(to) };
+    // The child has this data, and its users may have changed it since. The copy would move it once more.
+    const isMoved = children.some(({ store }) => isMovedInto(from, store));
+    const both = isMoved
+      ? undefined
+      : from.type.files && files && { source: await files.of(from), target: await files.of(to) };
     const isRecoded = both !== undefined && (cipherOf(from) ?? cipherOf(to)) !== undefined;
-    await this.#copyContent(original, to, isRecoded ? await recodeFiles(both, this.#signal) : undefined);
+    if (!isMoved)
+      await this.#copyContent(original, to, isRecoded ? await recodeFiles(both, this.#signal) : undefined);
     if (both !== undefined) this.#report.lackFiles(path, await copyFiles(both, this.#signal, { isRecoded }));
     for (const child of children)
       await this.#fill(child, (await this.#create(child, to, create)).store!, create);
@@ -276,6 +282,6 @@ function assertCopyable({ type, isOpen, gate, history }: Store): void {
       "unimplemented",
       `a pruned ${type.type} cannot be copied, because its old writes are gone: its type must define recreate`,
     );
-  const block = gate.find("rebuilding") ?? gate.find("needs-update");
+  const block = gate.find("importing") ?? gate.find("rebuilding") ?? gate.find("needs-update");
   if (block !== undefined) throw blockError(block);
 }

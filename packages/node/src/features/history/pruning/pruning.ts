@@ -269,6 +269,11 @@ export class Pruning implements NodeFeature {
     await this.#turns.take(store.id, () => this.#parts.archives.deleteExpired(this.#open(store.id)));
   }
 
+  /** The one admin's device that looks after a child store unasked; see `Checkpointer.of`. */
+  caretakerOf(store: Store): PubKey | undefined {
+    return this.#parts.checkpointer.of(store);
+  }
+
   /** Undefined for a store without a window. */
   status(store: Store): WindowStatus | undefined {
     const { known, archives, checkpointer } = this.#parts;

@@ -1,6 +1,6 @@
 /**
  * Keeps a node from writing by itself while a store may lack some of its earlier writes (weaver.md §7). Such a write would
- * reuse a sequence number and fork its log. Unlike `Returns`, this never stops the user. Service.
+ * reuse a sequence number and fork its log. Unlike `Returns`, this wait does not stop the user. Service.
  *
  * A store that this node has neither created nor written to since it opened waits
  *  1. while an import into its family runs, because the parts of a file arrive one store at a time;
@@ -8,6 +8,9 @@
  *     other member may have the store, it waits only for further files;
  *  3. if it is a child, for its first sync with a member that has just connected. The data directory may be an old copy,
  *     and news in the root must not overtake this node's own writes in the child.
+ *
+ * A store that an import has only partly restored stops the user too: it answers no read and takes no write, also across
+ * restarts, until an import has finished or a member has sent all of it.
  */
 import { bytesKey, steadyNow, type PubKey, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
@@ -44,6 +47,8 @@ export class Restores implements NodeFeature {
   }
 
   attach(store: Store): void {
+    const { catalog } = this.#options;
+    store.gate.set("importing", () => (catalog.isImporting(store) ? { kind: "importing" } : undefined));
     store.gate.set("restored", () => (this.#isWaiting(store) ? { kind: "restored" } : undefined));
   }
 
@@ -71,6 +76,18 @@ export class Restores implements NodeFeature {
     const beginsRestore = hasOwnWrites || root.history.local.summary().count <= 1;
     if (!beginsRestore) return;
     await stores.putRow(root, { ...row, restore: { serial: (row.restore?.serial ?? 0) + 1 } });
+  }
+
+  /**
+   * Must be awaited before each batch for a store that lacks writes of the file. A store that is in use stays so, because a part
+   * of other members' writes is no worse than a part of a sync.
+   */
+  async notePartial(store: Store, { hasOwnWrites }: { hasOwnWrites: boolean }): Promise<void> {
+    const { catalog, stores } = this.#options;
+    const row = catalog.entryOf(store)?.row;
+    if (row === undefined || row.partial === "import") return;
+    if (hasOwnWrites || catalog.isImporting(store) || this.#isUnconfirmed(store))
+      await stores.putRow(store, { ...row, partial: "import" });
   }
 
   /** Whether imports have brought the store's family back, and neither a member nor a write has gone on from that. */
@@ -102,18 +119,19 @@ export class Restores implements NodeFeature {
   }
 
   async onSessionSame(session: SyncSession): Promise<void> {
-    const { catalog, connector, returns, features } = this.#options;
+    const { catalog, connector, returns, features, stores } = this.#options;
     const { store, peer } = session;
     this.#synced.add(store);
     const restore = this.#openRestoreOf(store);
-    if (restore === undefined || this.#asking.has(session)) return;
+    if ((restore === undefined && !catalog.isImporting(store)) || this.#asking.has(session)) return;
     const root = catalog.rootOf(store)?.store;
     // A child waits for its root, because only the root lists the members whose receipts count.
     if (root === undefined || (root !== store && this.#isUnconfirmed(root))) return;
     this.#asking.add(session);
     // If this fails, the next comparison tries again.
     const isWhole = await returns.isWholeBy(store, peer).finally(() => this.#asking.delete(session));
-    if (!isWhole || this.#openRestoreOf(store)?.serial !== restore.serial) return;
+    if (!isWhole || this.#openRestoreOf(store)?.serial !== restore?.serial) return;
+    await stores.noteWhole(store, "import");
     await this.#confirm(store);
     await features.emit("onSystemChanged", store);
     if (store !== root) return;

@@ -7,13 +7,15 @@
  * them.
  */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, codeIn, reason, toHex, type PubKey, type Reason } from "@lattice/model";
+import { advice, coded, codeIn, reason, storeIdOf, toHex, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { teamName } from "../../../stores/store-name.ts";
 import { hasGoneAlone } from "../people/has-gone-alone.ts";
-import { isCovered, UPGRADE } from "../people/phrases.ts";
+import { isMigrated, NOT_MIGRATED } from "../people/migration/assert-migrated.ts";
+import { isCovered } from "../people/phrases.ts";
 import { isAddedByRemovedDevice, type ListedTeam } from "./account-notes.ts";
 import type { AccountParts } from "./account-parts.ts";
+import { newerRecoveryKeys } from "./move/former-phrases.ts";
 import {
   MOVE_UNFINISHED,
   newerPhraseFindings,
@@ -29,7 +31,8 @@ import { isPersonOut } from "./teams/team-settings.ts";
 
 const KEYS_MISSING = reason`this device lacks keys of its account, and so may lack teams: start another device of yours, or ${advice("recover-account", "recover with the phrase")}`;
 
-export function accountFindings(parts: AccountParts): Reason[] {
+/** `isAsked` says that the user has asked about the account, who may otherwise not know that there is one. */
+export function accountFindings(parts: AccountParts, { isAsked = false } = {}): Reason[] {
   const { own } = parts;
   const { root, whyEnded } = own;
   const { whyUnsaved } = own.phrase;
@@ -37,9 +40,12 @@ export function accountFindings(parts: AccountParts): Reason[] {
   // An unused account holds nothing that could be lost, so not even its unsaved phrase is worth a warning.
   if (root === undefined || own.isUnused) return [];
   return [
-    ...(whyUnsaved ? [whyUnsaved] : []),
+    ...(whyUnsaved && (isAsked || !own.isImplicit) ? [whyUnsaved] : []),
     ...keeperFindings(parts, root),
-    ...absentTeams(parts).map((listed) => teamMissing(parts, listed)),
+    ...absentTeams(parts)
+      // A copy that does not open has a warning of its own among the node's.
+      .filter(({ genesisHash }) => isAsked || !own.ports.catalog.byGenesis(genesisHash)?.problem)
+      .map((listed) => teamMissing(parts, listed)),
     ...strangersIn(root).map(strangerInAccount),
     ...(own.isMoving ? [MOVE_UNFINISHED] : []),
   ];
@@ -83,6 +89,11 @@ export function teamMissing({ own, joiner }: AccountParts, listed: ListedTeam): 
     // Only a recovery gets that answer, so this device does not hear of a later readmission.
     const text = reason`this device was last told that you are not in "${team}": if an admin has readmitted you, ${advice("recover-account", "enter with the phrase")}; if not, ${advice("leave-team", "leave it", team)}, or ${advice("ask-readmission", "ask an admin to readmit you")} first`;
     return coded("not-in-team", { team }, text);
+  }
+  // The account does not fetch such a team again, so starting another device would not help.
+  if (own.ports.inventory.wasDeleted(storeIdOf(listed.genesisHash)) && !own.storeOf(listed.genesisHash)) {
+    const text = reason`this device has deleted its copy of "${team}": to get it back, ${advice("recover-account", "enter with the phrase")}; if you are no longer in it, ${advice("leave-team", "leave it", teamSelector(own, listed))}`;
+    return coded("team-missing", { team }, text);
   }
   const why = joiner.whyMissing(listed) || "it has not been fetched";
   const text = reason`team "${team}" is not on this device (${why}): start a device that has it, and ${advice("recover-account", "enter with the phrase")} if it stays away; if you are no longer in it, ${advice("leave-team", "leave it", teamSelector(own, listed))}`;
@@ -166,15 +177,14 @@ function roleUnconfirmed(root: Store): Reason {
   return coded("role-unconfirmed", { team: teamName(root) }, text);
 }
 
-/**
- * A phrase *covers* a team if it has a recovery key there. A phrase can be added late from level 4 on, which
- * `hasTickets` tests, so an older team must be upgraded first.
- */
+/** A phrase *covers* a team if it has a recovery key there. */
 export function notCoveredByPhrase(own: OwnAccount, root: Store): Reason[] {
   const { phraseKey } = own.notes;
   // The phrase key is unknown while this node cannot decrypt the account's notes.
   if (phraseKey === undefined || isCovered(root, phraseKey)) return [];
-  const remedy = root.system.hasTickets() ? advice("save-account", "save the account") : UPGRADE;
+  // Another device has replaced the phrase, and `newerPhraseFindings` has the next step.
+  if (own.hasTeam(root) && newerRecoveryKeys(own.notes, root).length > 0) return [];
+  const remedy = isMigrated(root) ? advice("save-account", "save the account") : NOT_MIGRATED;
   const text = reason`the account's phrase does not cover this team: ${remedy}`;
   return [coded("team-not-in-account", { team: teamName(root) }, text)];
 }

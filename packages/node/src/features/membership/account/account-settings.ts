@@ -21,9 +21,9 @@ export function setAccountHex(inventory: Inventory, hex: string | undefined): Pr
 
 /** The words of a phrase that this device has generated. They are deleted once the user has typed them back. */
 export function unsavedPhraseIn(inventory: Inventory): string | undefined {
-  return inventory.setting(UNSAVED_PHRASE) || undefined;
+  return inventory.secret(UNSAVED_PHRASE) || undefined;
 }
 
 export function setUnsavedPhrase(inventory: Inventory, phrase: string | undefined): Promise<void> {
-  return inventory.putSetting(UNSAVED_PHRASE, phrase ?? "");
+  return inventory.putSecret(UNSAVED_PHRASE, phrase ?? "");
 }

@@ -4,14 +4,16 @@
  * status (accounts.md).
  */
 import type { Store } from "@lattice/kernel";
+import { cipherOf } from "@lattice/kernel/internal";
 import { equalBytes, hlcToMs, idTimestamp, type Hash, type PubKey, type Reason } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
+import { teamName } from "../../../stores/store-name.ts";
 import { passkeyBoxes } from "../passkeys/stored-boxes.ts";
 import type { ListedTeam } from "./account-notes.ts";
 import type { AccountParts } from "./account-parts.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { recoveryGaps, type Gap } from "./recovery-gaps.ts";
-import { devicesWithAll } from "./sources/holders.ts";
+import { devicesWithAll, membersWithAll } from "./sources/holders.ts";
 import { writtenAddress } from "./sources/written-address.ts";
 import { absentFileWarnings, isAboutToBeListed, statusWarnings } from "./status-warnings.ts";
 import { usableCopyOf } from "./teams/team-copies.ts";
@@ -29,6 +31,10 @@ export interface AccountTeam {
   readonly isSaved: boolean;
   /** The other devices that have confirmed all its writes and files. */
   readonly copies: readonly PubKey[];
+  /** The names of the other members that have confirmed all its writes and files. */
+  readonly memberCopies: readonly string[];
+  /** Whether it is not encrypted, so that no keeper takes it. False for a team that this device lacks. */
+  readonly isPlain: boolean;
 }
 
 type TeamFacts = Omit<AccountTeam, "isSaved">;
@@ -55,7 +61,11 @@ export interface AccountStatus {
   readonly isSaved: boolean;
   /** What keeps the account from being saved. */
   readonly gaps: readonly Gap[];
+  /** See `OwnAccount.isImplicit`. */
+  readonly isImplicit: boolean;
   readonly teams: readonly AccountTeam[];
+  /** The teams of this device that the account does not list. */
+  readonly unlistedTeams: readonly AccountTeam[];
   readonly devices: readonly AccountDevice[];
   /** One address for each keeper of the account. A recovery needs one of them. */
   readonly keepers: readonly string[];
@@ -68,10 +78,12 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   const listed = [...own.notes.teams.values()].filter(({ isGone }) => !isGone);
   // A team that is being created or joined is not in `listed` yet, so nothing here would show who lacks it.
   const listsAllTeams = !own.otherRoots().some((root) => isAboutToBeListed(own, root));
+  const unlisted = own.otherRoots().filter((root) => !own.hasTeam(root) && !isAboutToBeListed(own, root));
 
-  const [gaps, listedTeams] = await Promise.all([
+  const [gaps, listedTeams, unlistedTeams] = await Promise.all([
     recoveryGaps(parts),
     Promise.all(listed.map((team) => teamStatus(own, team))),
+    Promise.all(unlisted.map((root) => memberStatus(own, root))),
   ]);
   const teams = listedTeams.map((team): AccountTeam => ({ ...team, isSaved: isTeamSaved(team, gaps) }));
   // A saved team has all its files on a keeper, so only the others are searched for absent ones.
@@ -88,7 +100,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   const isPhraseSaved = root !== undefined && own.phrase.unsaved === undefined;
   // A team that has ended has nothing that a recovery could bring back.
   const liveTeams = teams.filter(({ state }) => state !== "ended");
-  const copiesOfEachRoot = [accountCopies, ...liveTeams.map(({ copies }) => copies)];
+  const copiesOfEachRoot = [accountCopies, ...[...liveTeams, ...unlistedTeams].map(({ copies }) => copies)];
   return {
     state: stateOf(own),
     name: own.ports.people.name,
@@ -96,8 +108,9 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
     passkeyCount: root ? passkeyBoxes(root).length : 0,
     isSaved: isPhraseSaved && whyEnded === undefined && gaps.length === 0,
     gaps,
-    // The order is only for display. It goes by code units, and nothing relies on that.
-    teams: teams.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))),
+    isImplicit: own.isImplicit,
+    teams: teams.sort(byName),
+    unlistedTeams: unlistedTeams.map((team) => ({ ...team, isSaved: false })).sort(byName),
     devices: own.devices.map((key) => ({
       key,
       name: own.nameOf(key),
@@ -108,6 +121,11 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
     keepers: root ? own.encryption.keepers.listOf(root).present.map(writtenAddress) : [],
     warnings: [...statusWarnings(parts), ...fileWarnings.flat()],
   };
+}
+
+/** The order is only for display. It goes by code units, and nothing relies on that. */
+function byName(a: AccountTeam, b: AccountTeam): number {
+  return a.name < b.name ? -1 : Number(a.name > b.name);
 }
 
 function stateOf({ root, whyEnded }: OwnAccount): AccountStatus["state"] {
@@ -123,14 +141,24 @@ async function teamStatus(own: OwnAccount, listed: ListedTeam): Promise<TeamFact
     role: Role.UNSPECIFIED,
     isRoleUnconfirmed: false,
     copies: [],
+    memberCopies: [],
+    isPlain: root !== undefined && cipherOf(root) === undefined,
   };
   if (root === undefined) return { ...base, state: "missing" };
   if (!own.isActive(root)) return { ...base, state: "ended" };
+  return { ...(await memberStatus(own, root)), name: base.name };
+}
 
-  const role = root.roster.roleOf();
-  const isUnconfirmed = isRoleUnconfirmed(own, root);
+async function memberStatus(own: OwnAccount, root: Store): Promise<TeamFacts> {
+  const facts = {
+    genesisHash: root.genesisHash,
+    name: teamName(root),
+    role: root.roster.roleOf(),
+    isRoleUnconfirmed: isRoleUnconfirmed(own, root),
+    isPlain: cipherOf(root) === undefined,
+  };
   const copies = await devicesWithAll(own, root);
-  return { ...base, state: "member", role, isRoleUnconfirmed: isUnconfirmed, copies };
+  return { ...facts, state: "member", copies, memberCopies: await membersWithAll(own, root) };
 }
 
 function isTeamSaved({ state, genesisHash }: TeamFacts, gaps: readonly Gap[]): boolean {

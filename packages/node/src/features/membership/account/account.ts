@@ -17,8 +17,10 @@
 import type { Store } from "@lattice/kernel";
 import {
   bytesKey,
+  codeIn,
   equalBytes,
   LatticeError,
+  reasonOf,
   toHex,
   type Hash,
   type PubKey,
@@ -48,7 +50,7 @@ import {
   seniorPhrase,
   withFormerPhrases,
 } from "./move/former-phrases.ts";
-import type { MoveRequest } from "./move/move-request.ts";
+import type { MoveRequest, RenewalRequest } from "./move/move-request.ts";
 import { Move } from "./move/move.ts";
 import { pendingMove } from "./move/pending-move.ts";
 import { OwnAccount } from "./own-account.ts";
@@ -58,8 +60,11 @@ import type { RecoveryRequest } from "./recovery.ts";
 import { PhraseCover } from "./removal/phrase-cover.ts";
 import type { Removal, RemovalRequest } from "./removal/removal-plan.ts";
 import type { SaveRequest } from "./save-account.ts";
-import { NewTeams, type NewAccountTeam } from "./teams/new-teams.ts";
+import { awaitReceipts } from "./sources/holders.ts";
+import { fetchBriefly, whyTeamIsAwaited } from "./teams/awaited-teams.ts";
+import { NewTeams, type NewAccountRoot, type NewAccountTeam } from "./teams/new-teams.ts";
 import { TeamJoiner, type TeamFailure } from "./teams/team-joiner.ts";
+import { assertNameIsFree } from "./teams/team-names.ts";
 import { setEntering } from "./teams/team-settings.ts";
 
 export class Account {
@@ -117,11 +122,6 @@ export class Account {
     return this.isRoot(root) && !this.#own.notes.ownKeepers.has(bytesKey(keeper));
   }
 
-  /** Whether this is the account's root, or a team that it lists. */
-  includes(root: Store): boolean {
-    return this.isRoot(root) || this.#own.hasTeam(root);
-  }
-
   /** Undefined if this node has no account. */
   get root(): Store | undefined {
     return this.#own.root;
@@ -137,12 +137,27 @@ export class Account {
     return this.#own.phrase.unsaved;
   }
 
+  /** The phrase of an implicit account. Its user has never seen it, so calls that need it take it from here. */
+  get implicitPhrase(): string | undefined {
+    return this.#own.isImplicit ? this.#own.phrase.unsaved : undefined;
+  }
+
   /** The roots that the account lists, and that this node is a member of. */
   teams(): Store[] {
     return this.#own.teams();
   }
 
-  /** With `isFresh`, connected keepers first get a moment to confirm what they hold. */
+  /** See the function `whyTeamIsAwaited`. */
+  whyTeamIsAwaited(wanted: string | undefined): Reason | undefined {
+    return whyTeamIsAwaited(this.#parts, wanted);
+  }
+
+  /** Gives the teams that this device lacks a short time to arrive. */
+  fetchBriefly(signal: AbortSignal | undefined): Promise<void> {
+    return fetchBriefly(this.#tasks, signal);
+  }
+
+  /** With `isFresh`, connected keepers and members first get a moment to confirm what they hold. */
   async status({ isFresh = false } = {}): Promise<AccountStatus> {
     const own = this.#own;
     const roots = isFresh && own.root ? [own.root, ...own.teams()] : [];
@@ -155,6 +170,7 @@ export class Account {
       await this.settle();
       if (own.root) await own.ports.custody.refresh(own.root);
     }
+    if (isFresh) await awaitReceipts(own);
     return await accountStatus(this.#parts);
   }
 
@@ -213,6 +229,16 @@ export class Account {
     return this.#newTeams.create(team);
   }
 
+  /** Creates a team that has its data in the root, for all devices of the account. It asks nothing of the user. */
+  createRoot(root: NewAccountRoot): Promise<Entry> {
+    return this.#newTeams.createRoot(root);
+  }
+
+  /** Throws `already-exists` if a team of the account has this name. The account checks the teams that it creates itself. */
+  assertNameIsFree(name: string): void {
+    assertNameIsFree(this.#own, name, { roots: this.teams() });
+  }
+
   /** Joins a team with an invite, for all devices of the account. */
   joinTeam(invite: string, choices?: JoinChoices): AsyncIterable<JoinStep> {
     return this.#newTeams.join(invite, choices);
@@ -251,17 +277,36 @@ export class Account {
   }
 
   /**
-   * Replaces a lost phrase: moves to a new account, whose phrase stays on this device until it is confirmed. Returns
-   * warnings.
+   * Runs `enter`, which joins or recovers an account. If only an implicit account is in its way, this device moves out
+   * of that one, and takes its teams along.
    */
-  async renew(request: Pick<MoveRequest, "force" | "signal">): Promise<Reason[]> {
-    const own = this.#own;
-    own.activeRootOrThrow();
-    // A phrase that is still on this device is not lost, and may be that of an earlier attempt.
-    const phrase = own.phrase.unsaved ?? (await own.ports.people.newPhrase());
-    // With `isRenewal`, the move stores `phrase` as the unsaved one, from which `ensure` then creates the new account.
-    const { warnings } = await this.#move.run({ ...request, phrase, isRenewal: true }, () => this.ensure());
-    return warnings;
+  async giveWay<Result>(
+    { link, ...request }: { link?: string; phrase?: string; signal: AbortSignal },
+    enter: () => Promise<Result>,
+  ): Promise<{ result: Result; warnings: Reason[] }> {
+    try {
+      return { result: await enter(), warnings: [] };
+    } catch (error) {
+      if (codeIn(reasonOf(error))?.code !== "account-exists" || !this.#own.isImplicit) throw error;
+      const linked = link === undefined ? {} : { linked: decodeInviteToken(ticketOfLink(link)).genesisHash };
+      return await this.#move.run({ ...request, ...linked }, enter);
+    }
+  }
+
+  /** Makes an implicit account give way to the account of the user's own phrase. Any other account stays. */
+  async adoptPhrase(phrase: string): Promise<void> {
+    if (!this.#own.isImplicit) return;
+    const { adoptPhrase } = await loadRareSteps();
+    await adoptPhrase(this.#tasks, this.#move, phrase);
+  }
+
+  /**
+   * Replaces the phrase: moves to a new account, whose phrase stays on this device until it is confirmed, and ends the
+   * old one. Returns warnings.
+   */
+  async renew(request: RenewalRequest): Promise<Reason[]> {
+    const { renewPhrase } = await loadRareSteps();
+    return await renewPhrase(this.#tasks, this.#move, request);
   }
 
   /**

@@ -2,46 +2,86 @@
  * Finds the child store in which a team or an account keeps its data.
  *
  * Only a child store can have a *window*: a time after which its old writes are pruned. So the root of a team has only
- * the members, and its data is in a child of the same type with a fixed name. Users know both stores by the name of the
- * root.
+ * the members, and its data is in a child of the same type with a fixed name. Users know both stores by the name and the id
+ * of the root.
  */
 import { decodeOps, type Store } from "@lattice/kernel";
 import { cipherOf, SEALED_EXTRA_BYTES } from "@lattice/kernel/internal";
+import type { Child } from "@lattice/systemstore";
+import type { NodeFeature } from "../../../feature.ts";
+import { dataChildName, isNamedAsData } from "../../../stores/children/data-child-name.ts";
+import { typeOfRow } from "../../../stores/inventory.ts";
 import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
+import { parseOffered } from "../../../stores/stores.ts";
 
-export const ROWS_TYPE = "core:rows";
-/**
- * The name of the data child for tables. It differs from that for other types only because released apps look for it.
- */
-const TABLES_CHILD = "app-tables";
-const OTHER_CHILD = "team-data";
+export { dataChildName, ROWS_TYPE } from "../../../stores/children/data-child-name.ts";
 
 /**
  * The number of writes that a store had when it was last found empty. Only a further write makes another search
  * necessary.
  */
 const writeCountWhenEmpty = new WeakMap<Store, number>();
-
-export function dataChildName(type: string): string {
-  return type === ROWS_TYPE ? TABLES_CHILD : OTHER_CHILD;
-}
+/** Each call on a team needs the type of its child, which is in the child's genesis. */
+const childTypes = new WeakMap<Child, string | undefined>();
 
 /** Returns the data child of a team. Undefined unless the entry is an open root, and this node has that child. */
 export function dataChildOf(catalog: StoreCatalog, root: Entry): Entry | undefined {
-  const { store, row: rootRow } = root;
-  if (rootRow.parentHash !== undefined || store?.isOpen !== true) return undefined;
-  const name = dataChildName(rootRow.type);
+  const children = listedDataChildren(catalog, root).flatMap(
+    ({ genesisHash }) => catalog.byGenesis(genesisHash) ?? [],
+  );
+  // If somebody has given the name to a further child, the one that this node has had first keeps the data.
+  return children.length < 2
+    ? children[0]
+    : catalog.directlyBelow(root).find((each) => children.includes(each));
+}
+
+/** Returns the root whose data child this is. A root that is closed or destroyed cannot say, so the child's name decides. */
+export function teamOfData(catalog: StoreCatalog, entry: Entry): Entry | undefined {
+  if (!isNamedAsData(catalog, entry)) return undefined;
+  const root = catalog.parentOf(entry.row)!;
+  const isUnknown = root.store?.isOpen !== true || catalog.isDestroyed(root.row.genesisHash, root.row);
+  return isUnknown || dataChildOf(catalog, root) === entry ? root : undefined;
+}
+
+/** Whether the entry is an open root that lists a data child. This node need not have that child. */
+export function hasDataChild(catalog: StoreCatalog, root: Entry): boolean {
+  return listedDataChildren(catalog, root).length > 0;
+}
+
+/** Makes a root with a data child refuse this node's new data. Writes that are stored or synced still apply. */
+export function dataChildGuard(catalog: StoreCatalog): NodeFeature {
+  return {
+    attach(store) {
+      if (store.parent !== undefined) return;
+      const block = { kind: "has-data-child", child: dataChildName(store.type.type) } as const;
+      store.gate.set(block.kind, () => {
+        const root = catalog.entryOf(store);
+        return root !== undefined && hasDataChild(catalog, root) ? block : undefined;
+      });
+    },
+  };
+}
+
+function listedDataChildren(catalog: StoreCatalog, { store, row }: Entry): readonly Child[] {
+  if (row.parentHash !== undefined || store?.isOpen !== true) return [];
   // A destroyed child frees its name, so a second one may have it.
-  const isData = ({ row }: Entry): boolean =>
-    row.type === rootRow.type &&
-    store.system.child(row.genesisHash)?.alias === name &&
-    !catalog.isDestroyed(row.genesisHash, rootRow);
-  const child = catalog.directlyBelow(root).find(isData);
-  if (child === undefined) return undefined;
-  // A root from an earlier release may have tables of its own beside that child, and its name must still lead to them.
-  // Those releases made no child with the other name.
-  const hasOwnTables = name === TABLES_CHILD && !hasNoData(store);
-  return hasOwnTables ? undefined : child;
+  return store.system
+    .childrenNamed(dataChildName(row.type))
+    .filter((child) => typeOf(child) === row.type && !catalog.isDestroyed(child.genesisHash, row));
+}
+
+function typeOf(child: Child): string | undefined {
+  if (!childTypes.has(child)) childTypes.set(child, typeInGenesis(child));
+  return childTypes.get(child);
+}
+
+function typeInGenesis({ genesisBody, genesisSignature }: Child): string | undefined {
+  try {
+    return typeOfRow(parseOffered({ body: genesisBody, signature: genesisSignature }).ops.storeType).type;
+  } catch {
+    // No node can open a child whose genesis is invalid, so that is not a data child.
+    return undefined;
+  }
 }
 
 /**

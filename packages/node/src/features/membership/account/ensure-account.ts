@@ -27,20 +27,39 @@ export async function prepareForNewTeam(tasks: AccountTasks, phrase: string | un
   throw new LatticeError("unavailable", text);
 }
 
+/**
+ * Like `prepareForNewTeam`, without the network. Resolves with false instead of a refusal: if a new account would need
+ * the phrase that the person has, or if the account has ended, is damaged, or cannot be read yet.
+ */
+export async function prepareForNewRoot(tasks: AccountTasks): Promise<boolean> {
+  const { own } = tasks.parts;
+  const { people } = own.ports;
+  const isPhraseNeeded = wouldDrawPhrase(own) && (people.hasPhrase || rootsWithPhrase(own).length > 0);
+  if (isPhraseNeeded || (own.whyClosed ?? own.whyEnded) !== undefined) return false;
+  await ensureAccount(tasks);
+  await tasks.writes.run();
+  return people.hasPhrase;
+}
+
 /** Returns the account's root. If there is none, it creates one, with the given phrase or a new one. */
 export function ensureAccount(tasks: AccountTasks, phrase?: string): Promise<Store> {
   const { own } = tasks.parts;
   // Calls take turns, so that two at once do not create two accounts.
   return own.inTurn(async () => {
     // A person who has a phrase for their stores must give that one, or they would end up with two.
-    // An unsaved phrase is one that this device has drawn, and that the user has not typed back. If an earlier attempt
-    // has left one, `ensure` uses it again and draws none.
-    const wouldDrawPhrase =
-      phrase === undefined && own.root === undefined && own.phrase.unsaved === undefined;
-    if (wouldDrawPhrase && rootsWithPhrase(own).length > 0) throw needsExistingPhrase();
+    if (phrase === undefined && wouldDrawPhrase(own) && rootsWithPhrase(own).length > 0)
+      throw needsExistingPhrase();
     // Those who watch the account's status are told even of a failure, which may have stored such a phrase already.
     return await own.ensure(phrase).finally(() => tasks.noteChange());
   });
+}
+
+/**
+ * An unsaved phrase is one that this device has drawn, and that the user has not typed back. If an earlier attempt has
+ * left one, `ensure` uses it again and draws none.
+ */
+function wouldDrawPhrase(own: OwnAccount): boolean {
+  return own.root === undefined && own.phrase.unsaved === undefined;
 }
 
 /** The roots other than the account in which this node's person has a recovery phrase. */

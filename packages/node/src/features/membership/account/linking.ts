@@ -10,6 +10,7 @@
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, LatticeError, reason, reasonOf, type PubKey } from "@lattice/model";
 import { decodeInviteToken, inviteId, type InviteToken } from "@lattice/systemstore";
+import { isMigrated } from "../people/migration/assert-migrated.ts";
 import { LINK_WAIT_MS } from "../../../limits.ts";
 import { ticketOfLink } from "../joining/account-link.ts";
 import type { JoinChoices } from "../joining/joining.ts";
@@ -42,10 +43,9 @@ export async function awaitLinked(
     throw new LatticeError("invite-expired", "no device has used the link in ten minutes: make a new one");
   const device = findUser()!;
 
-  // A team below level 4 has no tickets, and admits further devices only with the phrase. Waiting for it would not
-  // help.
-  const awaitsAdmission = ({ system }: Store): boolean =>
-    system.admissionOf(device) === undefined && system.hasTickets();
+  // A team that is not migrated yet admits further devices only with the phrase. Waiting for it would not help.
+  const awaitsAdmission = (team: Store): boolean =>
+    team.system.admissionOf(device) === undefined && isMigrated(team);
   // The consent is awaited even without any team, because the device writes its name just before it.
   const isSettled = async (): Promise<boolean> =>
     consentIn(own.notes, { from: device, to: self }) !== undefined &&
@@ -54,7 +54,7 @@ export async function awaitLinked(
   const hasSettled = await tasks.until(isSettled, { timeoutMs: LINK_WAIT_MS, signal });
   return {
     name: own.nameOf(device),
-    // A team below level 4 was not waited for, and still lacks the device.
+    // A team that is not migrated was not waited for, and still lacks the device.
     isDone: hasSettled && own.teams().every((team) => team.system.isMember(device)),
   };
 }

@@ -24,7 +24,6 @@ import {
   type Reason,
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
-import { TICKET_LEVEL } from "@lattice/systemstore";
 import { TEAM_WINDOW_MS } from "../../../limits.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
 import { Turns } from "../../../turns.ts";
@@ -44,9 +43,11 @@ import { pendingMove, setPendingMove } from "./move/pending-move.ts";
 import { OwnPhrase } from "./phrase/own-phrase.ts";
 import { needsExistingPhrase, OTHER_PHRASE, wrongPhrase } from "./phrase-errors.ts";
 import { returnAdvice } from "./removal/return-advice.ts";
-import { clearEntering } from "./teams/team-settings.ts";
+import { clearEntering, enteringTeams } from "./teams/team-settings.ts";
 
 const STORE_NAME = "my-account";
+/** An account begins with two keys: the recovery key of its phrase, and its first device. */
+export const FOUNDING_KEY_COUNT = 2;
 const NO_NOTES: Notes = {
   phraseKey: undefined,
   consents: new Map(),
@@ -169,6 +170,22 @@ export class OwnAccount {
     const reliesOnPhrase = (other: Store): boolean =>
       other !== root && phraseKey !== undefined && isCovered(other, phraseKey);
     return hasAllChildren && children.every(hasNoData) && !people.roots().some(reliesOnPhrase);
+  }
+
+  /**
+   * Whether the account has only come with root stores, and nobody has asked for it: its phrase is still here, it has
+   * had no other device, and none of its teams keeps its data in a child. Such an account gives no warnings unasked, and
+   * *gives way* to any other that the user enters; see `Account.giveWay`.
+   */
+  get isImplicit(): boolean {
+    const { root, ports } = this;
+    if (root === undefined || this.phrase.unsaved === undefined || this.isMoving) return false;
+    const isAsFounded =
+      root.system.allKeys().length === FOUNDING_KEY_COUNT && root.system.children().length === 0;
+    const entering = enteringTeams(ports.inventory).flatMap((team) => this.storeOf(team) ?? []);
+    const listsDataChild = ({ system, type }: Store): boolean =>
+      system.children().some(({ alias }) => alias === dataChildName(type.type));
+    return isAsFounded && ![...this.teams(), ...entering].some(listsDataChild);
   }
 
   /** Whether this device is on its way from another account into this one; see `Move`. */
@@ -327,9 +344,8 @@ export class OwnAccount {
 
     // The recovery key signs the genesis, and then admits this device. So it outranks all devices.
     const recovery = newRecoveryKey(phraseKey, random, accountSeed(phrase));
-    // Keepers can read the founding ops, so the names follow later, encrypted. The root starts at the level that has
-    // tickets, because further devices join an account with those.
-    const founder = { ...people.newcomer, name: "", personName: "", phraseKey, level: TICKET_LEVEL };
+    // Keepers can read the founding ops, so the names follow later, encrypted.
+    const founder = { ...people.newcomer, name: "", personName: "", phraseKey };
     const admit = (root: Store): Promise<unknown> =>
       keyActor(root, recovery.signer, clock).write(foundingSteps(genesis.hash, recovery, founder));
     // A draft appears whole or not at all, so no crash leaves an account without the note that has its phrase key.

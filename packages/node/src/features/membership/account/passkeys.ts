@@ -158,14 +158,13 @@ export class Passkeys {
     // The request must show an invite or the tag of a phrase. It shows the genesis hash as a tag, which fits no phrase.
     // So a keeper without the box refuses, as it would a recovery with an unknown phrase.
     const credentials = {
-      secret: new Uint8Array(0),
       recoveryTag: genesisHash,
       passkeyClaim: claimOf(passkey),
     };
     // Nobody joins, so the request has no name and no addresses.
     const asker = { self, clock, dialler: reach.dialler, nodeName: "", addresses: [], signal };
     try {
-      const { grant } = await askAdmins(contact, { ...asker, credentials: () => credentials });
+      const { grant } = await askAdmins(contact, { ...asker, credentials });
       return this.#openBox(grant.passkeyBox, passkey);
     } catch (error) {
       // `invite-invalid` is that refusal. `explainForRecovery` rethrows any other error.

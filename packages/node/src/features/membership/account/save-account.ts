@@ -14,10 +14,13 @@ import { addressOf, type KeeperChoice } from "../../secrecy/keepers/ask-keeper.t
 import { mayBeNewer, SYNC_AND_RETRY } from "../people/actor.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import { isCovered } from "../people/phrases.ts";
+import { isPhraseKeyOf } from "./account-genesis.ts";
 import { isAddedByRemovedDevice } from "./account-notes.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
 import { ensureAccount, prepareForNewTeam, rootsWithPhrase } from "./ensure-account.ts";
+import { newerRecoveryKeys } from "./move/former-phrases.ts";
 import type { Mover } from "./move/move-request.ts";
+import { pendingMove } from "./move/pending-move.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { needsPhrase, wrongPhrase } from "./phrase-errors.ts";
 import { recoveryGaps } from "./recovery-gaps.ts";
@@ -40,7 +43,10 @@ export interface SaveRequest {
 export async function saveAccount(tasks: AccountTasks, move: Mover, request: SaveRequest): Promise<Reason[]> {
   const { own, keepers } = tasks.parts;
   const { phrase, force = false, keeper } = request;
-  const moveWarnings = own.isMoving ? await finishMove(own, move, phrase ?? own.phrase.unsaved) : [];
+  const moveWarnings: Reason[] = own.isMoving
+    ? await finishMove(own, move, phrase ?? own.phrase.unsaved)
+    : [];
+  if (phrase !== undefined) moveWarnings.push(...(await adoptPhrase(tasks, move, phrase)));
 
   if (own.root === undefined && phrase !== undefined) {
     if (!force) assertPhraseOfStores(own, phrase);
@@ -73,12 +79,26 @@ async function awaitConfirmation(tasks: AccountTasks): Promise<void> {
   await tasks.until(isDecided, { timeoutMs: KEEPER_WAIT_MS, signal: undefined });
 }
 
-async function finishMove(own: OwnAccount, move: Mover, phrase: string | undefined): Promise<Reason[]> {
-  if (phrase === undefined) throw needsPhrase("finishing the move needs the phrase of the new account");
-  own.phrase.assert(phrase);
-  // The check of the phrase has shown that this device is in the new account, so there is nothing to enter.
-  const { warnings } = await move.run(
-    { phrase, signal: new AbortController().signal },
+/** Takes the teams of an implicit account into the account of the user's own phrase. Returns warnings. */
+export async function adoptPhrase(tasks: AccountTasks, mover: Mover, phrase: string): Promise<Reason[]> {
+  const { own } = tasks.parts;
+  if (!own.isImplicit || isPhraseKeyOf(own.rootOrThrow(), keysOfPhrase(phrase).publicKey)) return [];
+  const { warnings } = await mover.run({ phrase, signal: new AbortController().signal }, async () => {
+    await findAccount(tasks, phrase);
+    await ensureAccount(tasks, phrase);
+  });
+  return warnings;
+}
+
+async function finishMove(own: OwnAccount, mover: Mover, phrase: string | undefined): Promise<Reason[]> {
+  const move = pendingMove(own.ports.inventory)!;
+  // An implicit account has followed a link without that phrase, and has kept its own in the open.
+  const isByLinkAlone = move.unsavedPhrase !== undefined && move.sealedPhrase === undefined;
+  if (phrase !== undefined) own.phrase.assert(phrase);
+  else if (!isByLinkAlone) throw needsPhrase("finishing the move needs the phrase of the new account");
+  // This device is in the new account, so there is nothing to enter.
+  const { warnings } = await mover.run(
+    { phrase, linked: own.rootOrThrow().genesisHash, signal: new AbortController().signal },
     async () => undefined,
   );
   return warnings;
@@ -137,7 +157,8 @@ async function listAllRoots(own: OwnAccount): Promise<Reason[]> {
 
   const lateTeams: string[] = [];
   for (const root of own.otherRoots().filter((each) => !isInAccount(each))) {
-    if (!isCovered(root, phraseKey)) {
+    // A phrase that another device has replaced may have leaked, so it must not come back.
+    if (!isCovered(root, phraseKey) && newerRecoveryKeys(own.notes, root).length === 0) {
       // A key outranks only younger ones, so a phrase that is added now cannot remove the present devices. If the store
       // takes no phrase, it is listed anyway, and a finding says that it is not covered.
       const isAdded = await people.cover(root);

@@ -38,7 +38,7 @@ export function statusWarnings(parts: AccountParts): Reason[] {
     teamWarnings(own, team).map((warning) => reason`${teamName(team)}: ${warning}`);
   return [
     ...(whyClosed ? [whyClosed] : []),
-    ...accountFindings(parts),
+    ...accountFindings(parts, { isAsked: true }),
     ...(root && !whyEnded ? rootWarnings(parts, root) : []),
     // These name the lost writes and removed devices of a recent recovery, and are pointless once its account is gone.
     ...(root ? joiner.recoveryWarnings() : []),
@@ -120,7 +120,8 @@ export function cutCheckpointWarnings({ ports }: OwnAccount, root: Store): Reaso
 /** Warns if neither a keeper nor a second device of the person has the team. */
 function copyWarnings(own: OwnAccount, root: Store): Reason[] {
   if (own.ports.membership.keepersOf(root).length > 0) return silentKeepers(own, root, ADD_KEEPER);
-  if (hasSecondDevice(own, root)) return [];
+  // A user who has only made plain roots has not asked for a keeper.
+  if (hasSecondDevice(own, root) || (cipherOf(root) === undefined && own.isImplicit)) return [];
 
   const link = advice("link-device", "link one");
   const remedy = own.devices.length > 1 ? reason`start another device of yours, or ${link}` : link;

@@ -11,7 +11,7 @@ import { inviteId } from "@lattice/systemstore";
 import { sourceOf } from "../../../reach/address-book.ts";
 import type { Reach } from "../../../reach/reach.ts";
 import type { Newcomer } from "../people/enrolment.ts";
-import { askAdmins, type AskOptions, type Contacts, type CredentialsFor } from "./ask-admins.ts";
+import { askAdmins, type AskOptions, type Contacts, type Credentials } from "./ask-admins.ts";
 import { inviteCredentials, phraseCredentials } from "./credentials.ts";
 import { followLink, otherMembers } from "./follow-link.ts";
 import type { JoinMethod, Link, Recovering } from "./join-method.ts";
@@ -56,10 +56,10 @@ function byInvite(method: By<"invite" | "recovery-by-invite">, asker: Asker): Pr
  * because a member with an old copy may never have heard of it, and would make it a second person. The error is about
  * that member, and its code lets the join go on to the next one.
  */
-function withoutEnrolment(credentials: CredentialsFor): CredentialsFor {
+function withoutEnrolment(credentials: Credentials): Credentials {
   const enrol = (): Promise<never> =>
     Promise.reject(new LatticeError("unavailable", "it has not heard of this node yet"));
-  return (contact) => ({ ...credentials(contact), enrol });
+  return { ...credentials, enrol };
 }
 
 function assertLeadsToRoot({ genesis, genesisHash }: Link): void {
@@ -110,11 +110,7 @@ async function byPhrase(link: Link, recovery: Recovering, asker: Asker): Promise
   }
 }
 
-async function askContacts(
-  contacts: Contacts,
-  credentials: CredentialsFor,
-  asker: Asker,
-): Promise<Acceptance> {
+async function askContacts(contacts: Contacts, credentials: Credentials, asker: Asker): Promise<Acceptance> {
   const { dialler, own, book } = asker.reach;
   const { channel, grant } = await askAdmins(contacts, {
     ...asker,

@@ -79,9 +79,9 @@ export class Admissions implements NodeFeature {
       ...this.#options,
       // This is called once the invite is in the log, and returns the addresses for its token. A newcomer may meet only
       // a keeper, so `onInvited` first gives the keepers the invite and an encryption key for it.
-      contacts: async ({ membersAdmit }) => {
+      contacts: async () => {
         await features.emit("onInvited", store);
-        const helpers = helpersOfInvite(store, { role: invite.role, membersAdmit }, this.#options);
+        const helpers = helpersOfInvite(store, invite.role, this.#options);
         // A port that the router maps gives this node a public address for the token.
         await transport.traversal?.mapPort();
         return { addresses: reach.own.list(), helpers };

@@ -73,9 +73,9 @@ export function answerJoins(
     // `grantJoin` refuses every request for a store that this node lacks.
     const root = store!;
     // The answer waits for the features, so that what they write for the newcomer is there for its first sync.
-    await features.emit("onAdmitted", root, { peer, level: request.level });
+    await features.emit("onAdmitted", root);
     reach.book.learn(peer, addresses, sourceOf(channel));
-    // The difference between the two clocks helps to notice a wrong one. Older releases send no time.
+    // The difference between the two clocks helps to notice a wrong one.
     if (timeMs !== undefined) clocks.checkOf(root)?.note(peer, timeMs - clock.now());
     // A present member may repeat its join, or show an invite that it does not need.
     const text = `${nodeName || shortForm(peer)} has joined`;

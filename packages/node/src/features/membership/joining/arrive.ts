@@ -6,13 +6,13 @@
  * own recovery phrase to a person that has none. A phrase *covers* a store if it can bring the person back there.
  */
 import type { Store } from "@lattice/kernel";
-import { reason, type Clock, type PubKey, type Reason } from "@lattice/model";
+import type { Clock, PubKey, Reason } from "@lattice/model";
 import { NODE_NAME_CHARS_MAX } from "../../../limits.ts";
 import { actorOf } from "../people/actor.ts";
 import { admission } from "../people/enrolment.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import type { People } from "../people/people.ts";
-import { isKnownPhrase, UPGRADE } from "../people/phrases.ts";
+import { isKnownPhrase } from "../people/phrases.ts";
 
 interface Arrival {
   readonly people: People;
@@ -44,9 +44,8 @@ export async function arriveAsPerson(
   // A phrase that the store has had before may have been removed because it has leaked, so it is not added again.
   if (isKnownPhrase(root, phraseKey))
     return ["the recovery phrase no longer covers this node in this store: make a new one"];
-  // `cover` adds the phrase. If it cannot, the usual cause is that the store's level is too low.
   const isCovered = await people.cover(root);
-  return isCovered ? [] : [reason`the recovery phrase does not cover this store: ${UPGRADE}`];
+  return isCovered ? [] : ["the recovery phrase does not cover this store yet"];
 }
 
 /**

@@ -44,19 +44,13 @@ export interface AskOptions {
   /** The addresses of this node. */
   readonly addresses: readonly string[];
   readonly signal: AbortSignal | undefined;
-  readonly credentials: CredentialsFor;
+  readonly credentials: Credentials;
 }
 
 export type Credentials = Pick<
   JoinRequestOptions,
-  "secret" | "proof" | "recoveryTag" | "phraseTag" | "passkeyClaim" | "heads" | "enrol"
+  "proof" | "recoveryTag" | "phraseTag" | "passkeyClaim" | "heads" | "enrol"
 >;
-
-/**
- * Returns what to show to the member that is asked. With an invite's secret, a member could admit anybody, so only an
- * admin may get to see it.
- */
-export type CredentialsFor = (member: { isAdmin: boolean }) => Credentials;
 
 /**
  * The members to ask: the inviter at its `addresses`, and the `helpers`. A helper with `admits` is an admin or a
@@ -108,8 +102,7 @@ export async function askAdmins(
       dials.delete(peer);
       try {
         const channel = await dial;
-        const credentials = options.credentials({ isAdmin: isAdmin(contacts, peer) });
-        const grant = await requestJoin(channel, { ...contacts, ...options, ...credentials, signal });
+        const grant = await requestJoin(channel, { ...contacts, ...options, ...options.credentials, signal });
         return { channel, grant };
       } catch (thrown) {
         // `explainRefusal` adds advice for the user. `error` is thrown as it is, so that an abort keeps its reason.
@@ -202,12 +195,12 @@ function isAdmin({ inviter, helpers = [] }: Contacts, peer: PubKey): boolean {
 
 /**
  * Whether it is useless to ask others after this failure. Any refusal by the inviter is final. Another member may not
- * have received the invite yet, may run release 0.1, or may have a wrong clock. So it is believed only if it says that
+ * have received the invite yet, or may have a wrong clock. So it is believed only if it says that
  * the invite is used or withdrawn.
  */
 function isFinal(failure: LatticeError, { isInviter }: { isInviter: boolean }): boolean {
   const { code, details } = failure;
-  return isInviter ? isAnswer(failure) : code === "invite-used" || details["invite"] === "withdrawn";
+  return isInviter ? isAnswer(failure) : code === "invite-used" || details["refusal"] === "withdrawn";
 }
 
 /** The codes `unavailable` and `closed` say only that a member cannot answer now. */

@@ -1,5 +1,5 @@
 /**
- * The member's side of an *enrolment* (people.md §3, §4). In a store with people, a newcomer signs its own admission,
+ * The member's side of an *enrolment* (people.md §3, §4). A newcomer signs its own admission,
  * with the key of its invite or with a recovery key. That takes two requests:
  *
  * 1. The first has no enrolment. The member answers with an *offer*: the person, the role, and where in the log the
@@ -44,12 +44,6 @@ export async function enrolNewcomer(
 function offerOf({ store, request, clock }: JoinAttempt, key: PubKey, consent: weaver.Consent): sync.Enrol {
   const { system, history } = store;
   const isTicket = system.isTicket(key);
-  const isLevel3Invite = system.inviteTermOf(key) !== undefined && !isTicket;
-  // An invite of level 3, unlike a *ticket* of level 4, must enrol at the start of its chain. The revocation that later
-  // closes it keeps the whole chain up to the enrolment, including what another holder of the token has written there.
-  // Newer software starts again by itself, but a newcomer with release 0.3 builds on the end that it is offered.
-  const restart = isLevel3Invite && { prev: history.genesis.intention.id, prevSeq: 0 };
-  const end = { ...chainEndOf(store, key, clock.now()), ...restart };
   // The newcomer refuses an offer with `lacksHeads`, because this copy may then lack a removal.
   const lacksHeads = headsIn(request).some((id) => !history.has(id));
 
@@ -57,7 +51,7 @@ function offerOf({ store, request, clock }: JoinAttempt, key: PubKey, consent: w
     person: consent.person,
     consent: consent.signature,
     role: system.roleNow(key),
-    end,
+    end: chainEndOf(store, key, clock.now()),
     // The caller fills these two in for a recovery: the sealed seed of the recovery key, and the revocations to lift.
     sealed: NOTHING,
     after: NOTHING,

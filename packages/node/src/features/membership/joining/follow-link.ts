@@ -120,7 +120,7 @@ function nobodyKnows(self: PubKey, members: readonly Named[], errors: readonly u
     "; ",
   );
   if (errors.some((error) => LatticeError.from(error).code === "permission-denied")) {
-    const text = reason`a link works only for members, and this node is ${shortForm(self)}: ${advice("import-identity", "import the identity of a member")} on an empty data directory, or ${advice("ask-invite", "ask for an invite", "for an invite")}. Tried ${tried}`;
+    const text = reason`a link works only for members, and this node is ${shortForm(self)}: if you are one, ${advice("give-phrase", "give your phrase")}, or ${advice("import-identity", "import the identity of a member")} on an empty data directory; if not, ${advice("ask-invite", "ask for an invite", "for an invite")}. Tried ${tried}`;
     return new LatticeError("permission-denied", coded("invite-needed", {}, text));
   }
   const text = reason`no member in the link is reachable: ${advice("retry", "try again")} when one is online, or ask for a new link. Tried ${tried}`;

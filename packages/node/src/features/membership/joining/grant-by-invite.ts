@@ -1,15 +1,11 @@
 /**
  * Answers a request to join that has shown a known invite (weaver.md §7, people.md §3, §5). The peer is admitted in one
- * of three ways:
+ * of two ways:
  *
- * - If the invite is a key and the store has never seen the peer, the peer *enrols*: it signs its own admission with
- *   that key.
- * - Otherwise an admin writes the admission. That also promotes a present member, and readmits a former one.
- * - If the invite is not a key, a writer can *redeem* it: the peer is a reader until an admin's node gives it the
- *   invite's role.
+ * - If the store has never seen the peer, the peer *enrols*: it signs its own admission with the invite's key.
+ * - Otherwise an admin writes the admission, which promotes a present member, or readmits a former one.
  *
- * A request shows the invite's secret only to an admin, and only if the invite is not a key. Otherwise it has a `proof`
- * of the secret. A former key has *gone alone* if it has left or was removed without its person, like a stolen or sold
+ * A former key has *gone alone* if it has left or was removed without its person, like a stolen or sold
  * device. It may not ask back as that person, unless it was their last device, and has stepped down. No former device
  * may ask while its person has a device in the store.
  */
@@ -48,10 +44,8 @@ export async function grantByInvite(
 ): Promise<sync.Enrol | undefined> {
   const { store, request, peer } = attempt;
   const { system, roster, gate } = store;
-  const inviteKey = invite.key as PubKey | undefined;
+  const inviteKey = invite.key as PubKey;
   assertIsInside(attempt, invite);
-  // An invite that is a key needs no such check: it shows as revoked as soon as its inviter loses the role.
-  if (inviteKey === undefined) assertMayGrantRole(attempt, invite);
   assertSupported(attempt, system.levelNow());
   // The store may be archived. This is not `gate.assert`, because the peer is told the text only of a refusal such as
   // `permission-denied`.
@@ -62,10 +56,8 @@ export async function grantByInvite(
   const isStranger = system.admissionOf(peer) === undefined;
   const addsDevice = isForDevice(system, invite);
   if (isStranger && !addsDevice) assertNewPerson(attempt);
-  if (isStranger && inviteKey !== undefined)
-    return await enrolNewcomer(attempt, inviteKey, consentOfInvite(system, inviteKey));
-  // An invite for a device is a key, so only a peer that the store knows gets here with one. A known key cannot move to
-  // another person, so the request succeeds only if there is nothing to do.
+  if (isStranger) return await enrolNewcomer(attempt, inviteKey, consentOfInvite(system, inviteKey));
+  // A known key cannot move to another person, so its request succeeds only if there is nothing to do.
   if (addsDevice) {
     assertSamePerson(attempt, invite.inviter as PubKey);
     return undefined;
@@ -77,14 +69,12 @@ export async function grantByInvite(
   const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
   if (roster.canGrant(store.author, invite.role)) {
     await admitAsAdmin(attempt, invite, name);
-  } else if (request.proof !== undefined) {
+  } else if (system.isFormerMember(peer)) {
     // Only an admin can lift a revocation. "former" tells the peer to ask for the readmission of its person. If it
     // may not do that, "rank" tells it to try again when the inviter is online.
-    if (system.isFormerMember(peer)) throw refusal(mayAskBack(system, peer) ? "former" : "rank");
-    // If the invite is a key, the peer is a member already, and only an admin could raise its role.
-    if (inviteKey === undefined) await redeem(attempt, request.proof, name);
+    throw refusal(mayAskBack(system, peer) ? "former" : "rank");
   }
-  // If neither branch applies, this node was asked as an admin but cannot grant the role, and writes nothing.
+  // Otherwise the peer is a member already, and only an admin could raise its role.
   return undefined;
 }
 
@@ -98,19 +88,6 @@ function assertIsInside({ store, isOut }: JoinAttempt, { inviter }: InviteState)
   if (isGone && equalBytes(inviter, store.author)) throw refusal("demoted");
   if (isGone || store.gate.find("leaving"))
     throw new LatticeError("unavailable", "this node is out of the store, or about to leave it");
-}
-
-/**
- * The inviter must still be able to grant the invite's role. So must this node, if it was shown the secret as an admin.
- */
-function assertMayGrantRole({ store, request }: JoinAttempt, { inviter, role }: InviteState): void {
-  const { roster, author } = store;
-  const isAskedAsAdmin = request.proof === undefined;
-  // An inviter that has lost its role writes no admission, and the caller then refuses the peer for that reason.
-  if (isAskedAsAdmin && equalBytes(inviter, author)) return;
-
-  const granters = isAskedAsAdmin ? [inviter as PubKey, author] : [inviter as PubKey];
-  if (!granters.every((key) => roster.canGrant(key, role))) throw refusal("rank");
 }
 
 /** Returns false if the peer needs nothing from the invite, and throws if it may not use it. */
@@ -178,7 +155,6 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
   const isFormer = system.isFormerMember(peer);
   const personKeys = isFormer ? keysToReadmit(system, peer) : presentKeys(system, peer);
   const isAlone = isFormer && returnsAlone(attempt, personKeys);
-  // A peer that the store has never seen has no `personKeys`.
   const keys = isAlone || personKeys.length === 0 ? [peer] : personKeys;
 
   const steps = keys.flatMap((key) => {
@@ -218,24 +194,18 @@ function returnsAlone(attempt: JoinAttempt, returningKeys: readonly PubKey[]): b
   return !isOutWithPerson || (phrases.length > 0 && !returning.some(isShown));
 }
 
-/** The caller has checked the proof, and that the invite is open. */
-async function redeem({ store, peer }: JoinAttempt, proof: sync.InviteProof, name: string): Promise<void> {
-  if (!store.roster.can(store.author, "write")) throw refusal("reader");
-  await store.submitSystem({ oneofKind: "redeem", redeem: { ...proof, member: peer, name } });
-}
-
 /**
  * Whether the member was revoked, or has stepped down, after the invite was made. The invite must not lift that, or a
  * removed member could return with a token that it has kept.
  */
-function isRevokedSince(system: SystemState, { secretHash, key }: InviteState, member: PubKey): boolean {
+function isRevokedSince(system: SystemState, { key }: InviteState, member: PubKey): boolean {
   const revocations = system.standingOf(member)?.terms.flatMap((term) => term.revocations) ?? [];
   // A *binding* is a revocation that nodes write by themselves to make the step down of a phrase final. It can come at
   // any later time, so its date says nothing. The step down itself is in this list too.
   const ids = revocations.filter((each) => !isBinding(system, member, each)).map(({ id }) => id);
   if (ids.length === 0) return false;
 
-  const madeId = key === undefined ? system.inviteOp(secretHash)?.id : system.admissionOf(key as PubKey);
+  const madeId = system.admissionOf(key as PubKey);
   assert(madeId !== undefined, "a listed invite has an op that made it");
   // Ids sort by time.
   return ids.some((id) => compareBytes(id, madeId) > 0);

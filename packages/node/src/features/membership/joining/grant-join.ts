@@ -4,17 +4,18 @@
  *
  * A request shows one of three things: an invite, the *tag* of a recovery phrase, or the claim of a passkey. A tag is a
  * hash that finds the phrase's recovery key in the log. A passkey admits nobody: it only gets its *box*, which holds a
- * sealed copy of a phrase. In a store with people, the newcomer then *enrols*: it gets an offer, and repeats its
+ * sealed copy of a phrase. The newcomer then *enrols*: it gets an offer, and repeats its
  * request with an admission that it has signed.
  */
 import { STORE_LEVEL, type Store } from "@lattice/kernel";
-import { equalBytes, LatticeError, type PubKey } from "@lattice/model";
+import { equalBytes, LatticeError, sha256, type PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import type { JoinGrant } from "@lattice/sync";
-import { inviteId, verifyInviteProof, type InviteState } from "@lattice/systemstore";
+import { verifyInviteProof, type InviteState } from "@lattice/systemstore";
 import { isSamePerson } from "../members/key-checks.ts";
 import { claimedBoxes } from "../passkeys/stored-boxes.ts";
 import { recoveryKeysWith, type Recovery } from "../people/boxes.ts";
+import { hasLeft } from "../people/has-gone-alone.ts";
 import { formerPhraseWith } from "../people/readmissions.ts";
 import { enrolNewcomer } from "./enrol-newcomer.ts";
 import { grantByInvite } from "./grant-by-invite.ts";
@@ -62,6 +63,7 @@ function admitOrOffer(attempt: JoinAttempt): Promise<sync.Enrol | undefined> {
   const { store, request } = attempt;
   const { recoveryTag, recoverySkip = 0 } = request;
   if (recoveryTag === undefined) {
+    assertNoOldInvite(attempt);
     const invite = findInvite(attempt);
     if (invite === undefined) refuseUnknown(request, attempt);
     return grantByInvite(attempt, invite);
@@ -76,22 +78,25 @@ function admitOrOffer(attempt: JoinAttempt): Promise<sync.Enrol | undefined> {
   return grantByPhrase(attempt, recovery);
 }
 
-/** Finds the invite whose secret the request has, or proves to have. */
-function findInvite({ store, request, peer }: JoinAttempt): InviteState | undefined {
-  const { system, genesisHash } = store;
-  const { proof, secret } = request;
-  if (proof === undefined) {
-    // An invite that is a key has another id. Only older releases send the secret of such an invite, and they must hear
-    // that they are too old, not that it is unknown.
-    const plainId = inviteId({ secret });
-    const keyId = inviteId({ secret, isKey: true });
-    return system.invites().find(({ secretHash, key }) => equalBytes(secretHash, key ? keyId : plainId));
-  }
+/** Release 0.6 still shows invites that are not tickets. They admit nobody, so their proofs need no check. */
+function assertNoOldInvite({ store: { system }, request: { proof, secret }, peer }: JoinAttempt): void {
+  const id = proof?.secretHash ?? sha256(secret);
+  const invite = system.invites().find(({ secretHash }) => equalBytes(secretHash, id));
+  if (invite === undefined || (invite.key && system.isTicket(invite.key as PubKey))) return;
+  const isRemoved = system.isFormerMember(peer) && !hasLeft(system, peer);
+  throw refusal(isRemoved && equalBytes(invite.usedBy, peer) ? "stale" : "withdrawn");
+}
 
+/** Finds the invite whose secret the request proves to have. */
+function findInvite({
+  store: { system, genesisHash },
+  request: { proof },
+  peer,
+}: JoinAttempt): InviteState | undefined {
+  if (proof === undefined) return undefined;
   const invite = system.invites().find(({ secretHash }) => equalBytes(secretHash, proof.secretHash));
-  // For an invite that is not a key, only the op that has made it has the public key for proofs.
-  const key = invite && (invite.key ?? system.inviteOp(invite.secretHash)?.key);
-  return key && verifyInviteProof(key, proof.proof, { genesisHash, member: peer }) ? invite : undefined;
+  const isProven = invite?.key && verifyInviteProof(invite.key, proof.proof, { genesisHash, member: peer });
+  return isProven ? invite : undefined;
 }
 
 async function grantByPhrase(attempt: JoinAttempt, recovery: Recovery): Promise<sync.Enrol | undefined> {

@@ -97,6 +97,7 @@ export function readToken(text: string, { phrase }: JoinChoices, ports: TokenPor
   if (!isInvite(token)) return token;
 
   assertNotExpired(token, ports);
+  assertTicket(token, ports);
   assertNotOwnInvite(token, ports);
   if (phrase !== undefined) {
     const said = reason`a recovery phrase needs a link, and this is an invite: ask any member to ${advice("make-link", "make a link")}`;
@@ -137,6 +138,18 @@ function assertNotExpired({ expiresMs }: InviteToken, { clock }: TokenPorts): vo
     const text = reason`the invite has expired, ${durationText(clock.now() - expiresMs)} ago by this computer's clock: ${advice("ask-invite", "ask for a new one", "for a new one")}, or set the clock`;
     throw new LatticeError("invite-expired", text);
   }
+}
+
+/** Only a ticket has a number of uses. */
+function assertTicket({ uses, genesisHash }: InviteToken, { self, catalog }: TokenPorts): void {
+  if (uses !== undefined) return;
+  const text = reason`the invite is from an earlier Lattice: ${advice("ask-invite", "ask for a new one", "for a new one")} from an updated device`;
+  // An app that opens its store with a saved invite must learn of its removal, as it does from a member with a ticket.
+  const { store, row } = catalog.byGenesis(genesisHash) ?? {};
+  const isOut = row?.removal !== undefined || store?.system.isFormerMember(self) === true;
+  if (isOut && row?.leaving === undefined)
+    throw new LatticeError("permission-denied", coded("removed", {}, text));
+  throw new LatticeError("invite-invalid", coded("invite-invalid", { cause: "withdrawn" }, text));
 }
 
 /** A node can never use its own invite. The rest of this only chooses the error. */

@@ -229,7 +229,7 @@ async function enrolInCopy(state: In<"alone">, join: Join): Promise<In<"arriving
   // No sync follows, so the keys are taken at once, from the log of the copy.
   const takeKeys = expectKeys(store, join);
   await takeKeys?.();
-  const warning = reason`no member has let this node in, so it has enrolled in its own copy; the others hear of that when it reaches one: if it knows no address, ${advice("make-link", "make a link")} on a member, and recover again with it`;
+  const warning = reason`the phrase has made this node a member, and any other members learn of that at the next sync; if it has no address of theirs, ${advice("make-link", "make a link")} on one, and join with that link and the phrase`;
   return { kind: "arriving", copy, warnings: [warning] };
 }
 
@@ -286,7 +286,10 @@ async function* firstSync(state: In<"syncing">, join: Join): AsyncGenerator<Join
   if (takeKeys && !store.roster.wasAdmitted(join.self)) await store.reproject({ after: syncing });
 
   const error = yield* withProgress(syncing, copy, join);
-  if (error === undefined) return { ...state, kind: "synced" };
+  if (error === undefined) {
+    await join.stores.noteWhole(store, "join");
+    return { ...state, kind: "synced" };
+  }
   // The node does not keep the phrase, which the rest of a recovery needs. A caller may also remove the copy again.
   const next = asRecovery(join.method) ? "repeat this to finish" : "it continues automatically";
   const text = reason`joined, but the first sync with ${shortForm(contact)} failed: ${error}; ${next}`;
@@ -358,7 +361,7 @@ async function openCopy({ genesis, contact, wasMember }: Acceptance, join: Join)
   // The node trusts `inviter` until the log shows the members. With `isReturning`, it does not write before its earlier
   // writes are back, because that would fork its chain. `begin` ignores both if the copy exists.
   const origin = { inviter: contact, ...(wasMember === true && { isReturning: true }) };
-  const { store, problem, ...entry } = await stores.begin(genesis, origin);
+  const { store, problem, ...entry } = await stores.begin(genesis, { ...origin, partial: "join" });
   if (store === undefined)
     throw new LatticeError(
       "failed-precondition",

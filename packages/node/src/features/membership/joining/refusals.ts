@@ -2,9 +2,9 @@
  * The reasons for which a member refuses a join. The member throws a `refusal`, and the newcomer passes what it
  * receives to `explainRefusal`.
  *
- * Only a general error code and a text travel between the two. So the newcomer looks the text up in the same table, to
- * find the *problem*, which is the code that apps act on, and the advice. Released members send these texts too, so
- * they must not change.
+ * A general error code, a text and the refusal's name travel between the two. The newcomer looks the refusal up in the
+ * same table, to find the *problem*, which is the code that apps act on, and the advice. Release 0.6 sends no name, and
+ * looks up the text, so the texts must not change.
  */
 import {
   advice,
@@ -18,7 +18,7 @@ import {
   type Reason,
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
-import { INVITE_WITHDRAWN, KEEPER_LACKS_STORE } from "@lattice/sync";
+import { REFUSAL_TEXTS } from "@lattice/sync";
 
 const INVALID = "invite-invalid";
 const DENIED = "permission-denied";
@@ -28,11 +28,11 @@ const IF_PHRASE_IS_RIGHT =
 const NEW_IDENTITY = "join with a new identity, in an empty data directory";
 
 /**
- * `code` is the general error code that travels with the text. It reaches callers and older releases as it is, so it
+ * `code` is the general error code that travels with the text. It reaches callers as it is, so it
  * stays even if another would fit as well. Each text has the form "what is wrong: what to do", or only the first part.
  */
 const REFUSALS = {
-  withdrawn: { code: INVALID, problem: INVALID, text: INVITE_WITHDRAWN },
+  withdrawn: { code: INVALID, problem: INVALID, text: REFUSAL_TEXTS.withdrawn },
   demoted: {
     code: DENIED,
     problem: INVALID,
@@ -47,12 +47,6 @@ const REFUSALS = {
     code: DENIED,
     problem: "removed",
     text: "an invite for a group lets no former device back in: ask for one of your own",
-  },
-  // Only members with release 0.4 send this one. It is here so that the newcomer recognizes it.
-  group: {
-    code: DENIED,
-    problem: "awaiting-admin",
-    text: "an invite for a group lets no former member back in: ask for one of your own",
   },
   removed: {
     code: DENIED,
@@ -80,7 +74,6 @@ const REFUSALS = {
     problem: "admin-needed",
     text: "this member cannot admit you: try again when the inviter is online",
   },
-  reader: { code: INVALID, problem: "admin-needed", text: "this member is a reader, and cannot admit you" },
   enrolment: { code: INVALID, problem: "join-refused", text: "the enrolment is invalid" },
   devices: {
     code: DENIED,
@@ -90,7 +83,7 @@ const REFUSALS = {
   level: {
     code: DENIED,
     problem: "update-needed",
-    text: "this store needs a newer Lattice: update, then join again",
+    text: REFUSAL_TEXTS.level,
   },
   guesses: {
     code: "resource-exhausted",
@@ -111,8 +104,7 @@ const BETTER_ADVICE: { readonly [Each in Problem]?: Reason } = {
 
 export function refusal(name: RefusalName): LatticeError {
   const { code, text } = REFUSALS[name];
-  // The details are not sent. A keeper reads the name from them, to see whether a fault of its own may explain the
-  // refusal.
+  // A keeper reads the name too, to see whether a fault of its own may explain the refusal.
   return new LatticeError(code, text, { details: { refusal: name } });
 }
 
@@ -131,10 +123,12 @@ export function explainRefusal(error: unknown, shown: "invite" | "phrase", self:
   // These two error codes are specific enough, so they get no problem.
   if (code === "invite-used" || code === "invite-expired") return new LatticeError(code, said, { details });
 
-  if (shown === "phrase" && text === REFUSALS.removed.text)
+  const [name, entry] =
+    Object.entries(REFUSALS).find(([key, each]) => key === details["refusal"] || each.text === text) ?? [];
+  if (shown === "phrase" && name === "removed")
     return new LatticeError(code, phraseLiftsNoRemoval(self), { details });
 
-  const known = Object.values(REFUSALS).find((each) => each.text === text)?.problem;
+  const known = entry?.problem;
   if (known !== undefined && BETTER_ADVICE[known] !== undefined) {
     const whatIsWrong = text.split(":")[0]!;
     const advised = reason`${whatIsWrong}: ${BETTER_ADVICE[known]}`;
@@ -160,7 +154,7 @@ function phraseLiftsNoRemoval(self: PubKey): Reason {
 
 /** Whether a keeper has refused because it does not have the store, or may have lost a part. That says nothing about a phrase. */
 export function isKeeperIgnorant(error: unknown): boolean {
-  const lacksStore = LatticeError.from(error).message.startsWith(KEEPER_LACKS_STORE);
+  const lacksStore = LatticeError.from(error).details["refusal"] === "unknownStore";
   return lacksStore || codeIn(reasonOf(error))?.code === "keeper-restored";
 }
 

@@ -1,10 +1,9 @@
 /**
- * Signs a newcomer's *enrolment*: the intentions that admit it to a store with people (people.md §3, §4, §6). The
+ * Signs a newcomer's *enrolment*: the intentions that admit it to a store (people.md §3, §4, §6). The
  * newcomer signs them with a key that the store knows already, and the member that it has asked takes them into its
- * log. There are three such keys:
+ * log. There are two such keys:
  *
- * - A *ticket* is an invite from level 4 on. It only admits others.
- * - An invite of level 3 becomes the first key of its user's person, and must step down afterwards.
+ * - A *ticket* is the key of an invite. It only admits others.
  * - A recovery key, which a phrase has opened, admits a new device to its person.
  */
 import type { Offered } from "@lattice/kernel";
@@ -20,7 +19,7 @@ import {
   type Signer,
 } from "@lattice/model";
 import type { sync } from "@lattice/proto";
-import { keyInviteId, NONCE_BYTES, Role, signUse } from "@lattice/systemstore";
+import { signUse } from "@lattice/systemstore";
 import { admission, naming, recoveryAdmission, type Newcomer, type Seat } from "../people/enrolment.ts";
 import { signChain, systemStep, type Step } from "../people/key-chain.ts";
 import { newRecoveryKey } from "../people/phrase/phrase.ts";
@@ -65,36 +64,6 @@ export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer):
   const start = { prev: offer.genesisId, prevSeq: 0, grants: [useId], timestamp: end.timestamp + 1n };
   const steps = [admission(device, ownSeat, { name }), ...naming(newcomer.personName)];
   return [...use, ...signChain(recovery.signer, steps, { storeId, end: start })];
-}
-
-/**
- * An invite of level 3 admits a recovery key if there is a phrase, then the device. It names a new person, and steps
- * down.
- */
-export function enrolByInvite(invite: Signer, offer: Offer, newcomer: Newcomer): Offered[] {
-  const { signer: device, name, phraseKey, random } = newcomer;
-  const seat = seatOf(offer);
-  const isNewPerson = foundsPerson(invite, seat);
-
-  // The `secretHash` marks the invite as used.
-  const steps = [admission(device, seat, { name, secretHash: keyInviteId(invite.publicKey) })];
-  if (isNewPerson && phraseKey !== undefined) {
-    // The recovery key is admitted first, so that it outranks the device.
-    const recovery = newRecoveryKey(phraseKey, random);
-    steps.unshift(recoveryAdmission(recovery, seat, phraseKey));
-  }
-  if (isNewPerson) steps.push(...naming(newcomer.personName));
-
-  // The invite gives up its role, because everybody who has seen the token has its key. Only a step down that one
-  // member writes for another needs a signature in the op.
-  const nonce = random.bytes(NONCE_BYTES);
-  const stepDown = { member: invite.publicKey, role: Role.UNSPECIFIED, nonce, signature: new Uint8Array(0) };
-  steps.push(systemStep({ oneofKind: "stepDown", stepDown }));
-
-  // The steps begin the invite's chain, whatever the offer says. The revocation that later closes the invite keeps one
-  // chain, so it then cuts all that another holder of the token has written.
-  const start = { ...offer.end!, prev: offer.genesisId, prevSeq: 0 };
-  return signChain(invite, steps, { storeId: storeIdOf(seat.genesisHash), end: start });
 }
 
 /**

@@ -24,13 +24,12 @@ interface ContactPorts {
 }
 
 /**
- * The contacts of an invite for this role: all that can admit its holder, and the first few in any case, because they
- * can relay. A keeper has no role, but can admit, because the newcomer then signs its own admission. `membersAdmit`
- * says that writers can admit the holder too.
+ * The contacts of an invite for this role: the keepers, the members that can write, and the first few in any case,
+ * because they can relay. Those with `admits` are asked first.
  */
 export function helpersOfInvite(
   root: Store,
-  { role, membersAdmit }: { role: Role; membersAdmit: boolean },
+  role: Role,
   ports: ContactPorts,
 ): NonNullable<InviteToken["helpers"]> {
   const { roster } = root;
@@ -41,10 +40,7 @@ export function helpersOfInvite(
       ...contact,
       admits: contact.isKeeper === true || roster.canGrant(contact.peer, role),
     }))
-    .filter(
-      ({ admits, peer }, at) =>
-        admits || at < INVITE_RELAYS_MAX || (membersAdmit && roster.can(peer, "write")),
-    );
+    .filter(({ admits, peer }, at) => admits || at < INVITE_RELAYS_MAX || roster.can(peer, "write"));
 }
 
 /**

@@ -21,16 +21,7 @@ import {
   type PubKey,
 } from "@lattice/model";
 import type { sync, weaver } from "@lattice/proto";
-import {
-  faultOfAdmit,
-  keyInviteId,
-  KeyKind,
-  NONCE_BYTES,
-  Role,
-  verifyConsent,
-  verifyUse,
-  type SystemState,
-} from "@lattice/systemstore";
+import { faultOfAdmit, KeyKind, verifyConsent, verifyUse, type SystemState } from "@lattice/systemstore";
 import { ENROLMENT_STEP_BYTES_MAX, ENROLMENT_STEPS_MAX } from "../../../limits.ts";
 
 export interface Enrolling {
@@ -51,18 +42,15 @@ interface Step {
 /**
  * The steps that each kind of key may sign, with one letter for each step:
  *
- *   r  admits a new recovery key     n  sets a name
- *   d  admits the newcomer's device  s  the invite steps down
+ *   r  admits a new recovery key     d  admits the newcomer's device     n  sets a name
  *
- * A capital is the *use* of a ticket: an admission that the admitted key has signed too. A ticket is an invite from
- * level 4 on. It can sign nothing but admissions, so it never steps down, and only the new recovery key can add a name.
+ * A capital is the *use* of a ticket: an admission that the admitted key has signed too. A ticket can sign nothing but
+ * admissions, so only the new recovery key can add a name.
  * An invite for a device adds no recovery key and no name, because its person exists already.
  */
 const SHAPES = {
   ticket: /^(D|Rdn?)$/,
   deviceTicket: /^D$/,
-  level3Invite: /^r?dn?s$/,
-  level3DeviceInvite: /^ds$/,
   recovery: /^d$/,
 } as const;
 
@@ -88,10 +76,6 @@ export function isWholeEnrolment(
   assert(grant !== undefined, "only a key with a grant enrols a newcomer");
   // An op has no effect if it is dated before the grant of its author. Ids sort by time.
   if (compareBytes(first.intention.id, grant.id) < 0) return false;
-  // The revocation that closes an invite of level 3 keeps the enrolment, and with it all that comes earlier in the
-  // invite's chain. Another holder of the token could have written that, so nothing may come earlier.
-  const mustBeginChain = shape === SHAPES.level3Invite || shape === SHAPES.level3DeviceInvite;
-  if (mustBeginChain && first.intention.seq !== 1) return false;
 
   // The key that a ticket admits is the first of a new person, and signs the remaining steps.
   const founder =
@@ -143,21 +127,13 @@ function fitsLog({ id: storeId, history }: Store, steps: readonly Step[], { nowM
 
 function shapeFor(system: SystemState, { key, person }: Enrolling): RegExp {
   if (system.inviteTermOf(key) === undefined) return SHAPES.recovery;
-  const isForDevice = !equalBytes(key, person);
-  if (system.isTicket(key)) return isForDevice ? SHAPES.deviceTicket : SHAPES.ticket;
-  return isForDevice ? SHAPES.level3DeviceInvite : SHAPES.level3Invite;
+  return equalBytes(key, person) ? SHAPES.ticket : SHAPES.deviceTicket;
 }
 
 function letterOf(root: Store, { intention, op }: Step, enrolling: Enrolling): string {
   const { key } = enrolling;
   // The name is the newcomer's own choice, so it is not checked.
   if (op.oneofKind === "setMemberName") return "n";
-  if (op.oneofKind === "stepDown") {
-    const { member, role, nonce } = op.stepDown;
-    // The store would ignore a step down whose nonce has another length, and the invite would stay open.
-    const endsInvite = equalBytes(member, key) && role === Role.UNSPECIFIED && nonce.length === NONCE_BYTES;
-    return endsInvite ? "s" : INVALID;
-  }
   if (op.oneofKind !== "admit") return INVALID;
 
   const letter = letterOfAdmission(root, op.admit, enrolling);
@@ -172,7 +148,7 @@ function letterOfAdmission(
   admit: weaver.Admit,
   { key, person, peer }: Enrolling,
 ): string {
-  const { member, consent, role, box, secretHash } = admit;
+  const { member, consent, role, box } = admit;
   if (consent === undefined || !equalBytes(consent.person, person) || role !== system.roleNow(key))
     return INVALID;
   // `isByOwn` skips only the check that the signer is an admin, which an invite or a recovery key need not be.
@@ -184,9 +160,6 @@ function letterOfAdmission(
   if (consent.kind === KeyKind.RECOVERY)
     return box && system.admissionOf(member as PubKey) === undefined ? "r" : INVALID;
 
-  // Only `secretHash` marks an invite of level 3 as used.
-  const isLevel3Invite = system.inviteTermOf(key) !== undefined && !system.isTicket(key);
-  if (isLevel3Invite && !equalBytes(secretHash, keyInviteId(key))) return INVALID;
   const isDevice = consent.kind === KeyKind.UNSPECIFIED;
   return isDevice && equalBytes(member, peer) ? "d" : INVALID;
 }

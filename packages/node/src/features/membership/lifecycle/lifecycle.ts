@@ -24,10 +24,10 @@ import {
 import { assertEffect, type Store } from "@lattice/kernel";
 import { blockError, type BlockOf } from "@lattice/kernel/internal";
 import { weaver } from "@lattice/proto";
-import { isWanted, parsePattern } from "../../../stores/child-pattern.ts";
+import { isWanted, parsePattern } from "../../../stores/children/child-pattern.ts";
 import type { CopyGuard } from "../../copies/custody/copy-guard.ts";
 import { risksText } from "../../copies/custody/risk.ts";
-import type { LifecycleStatus } from "../../../stores/child-stores.ts";
+import type { LifecycleStatus } from "../../../stores/children/child-stores.ts";
 import type { StoreRow } from "../../../stores/inventory.ts";
 import { oneOf } from "../people/role-words.ts";
 import { cutCreation, type CutCreation } from "../members/cut-creation.ts";
@@ -224,6 +224,8 @@ export class Lifecycle implements NodeFeature {
    */
   #assertUnused(entry: Entry, root: Store): void {
     const isRoot = entry.store === root;
+    // A partly imported root takes no write, so it can neither be left nor destroyed.
+    if (isRoot && entry.row.partial === "import") return;
     const isUnused = isRoot
       ? entry.row.leaving !== undefined || this.#options.departures.isOutside(root) || isOnlyImported(entry)
       : !this.#isWanted(entry.row);
@@ -273,11 +275,11 @@ export class Lifecycle implements NodeFeature {
 
   childrenOf(store: Store): ChildChoice[] {
     const { catalog } = this.#options;
-    const { children } = catalog.entryOf(store)!.row;
+    const { row } = catalog.entryOf(store)!;
     return store.system.children().map(({ alias: firstName, genesisHash }) => {
       const entry = catalog.byGenesis(genesisHash);
       const name = entry === undefined ? firstName : catalog.nameOf(entry);
-      return { genesisHash, name, firstName, isWanted: isWanted(children, firstName, name), isHere: !!entry };
+      return { genesisHash, name, firstName, isWanted: isWanted(row, firstName, name), isHere: !!entry };
     });
   }
 
@@ -291,7 +293,7 @@ export class Lifecycle implements NodeFeature {
     const firstName = parent?.store?.system.child(row.genesisHash)?.alias;
     const name = catalog.nameOf(catalog.get(row.id)!);
     if (parent?.store === undefined) return true;
-    return firstName !== undefined && isWanted(parent.row.children, firstName, name);
+    return firstName !== undefined && isWanted(parent.row, firstName, name);
   }
 
   /**

@@ -9,7 +9,7 @@
  * - A *derived* child has a genesis that follows from its parent, name and type. So admins who create it while apart
  *   get the same store.
  */
-import { assertAdmin, cipherOf } from "@lattice/kernel/internal";
+import { assertAdmin, cipherOf, isBuiltIn, raiseToNewest } from "@lattice/kernel/internal";
 import {
   decodeIntention,
   FUTURE_MS_MAX,
@@ -44,12 +44,7 @@ import type { RootClocks } from "../../../stores/clocks/root-clocks.ts";
 import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
 import { checkStoreName } from "../../../stores/store-name.ts";
 import type { Stores } from "../../../stores/stores.ts";
-import type { Upgrades } from "../../health/upgrade/upgrade.ts";
 import type { ClockWarnings } from "../../health/clocks/clock-warnings.ts";
-
-// A store type can lay out its state differently in each schema. All software that knows the type knows the first
-// layout.
-const FIRST_LAYOUT_SCHEMA = 1;
 
 export interface StoreFactoryOptions {
   readonly clock: Clock;
@@ -61,9 +56,8 @@ export interface StoreFactoryOptions {
   readonly adoption: Adoption;
   readonly drafts: Drafts;
   readonly listings: Listings;
-  readonly upgrades: Upgrades;
   readonly name: NodeName;
-  readonly people: { readonly newcomer: Newcomer; readonly firstLevel: number };
+  readonly people: { readonly newcomer: Newcomer };
   readonly encryption: {
     /** Returns the encrypted form of a store type. */
     typeOf(plain: StoreType): StoreType;
@@ -72,7 +66,7 @@ export interface StoreFactoryOptions {
      * guess of it.
      */
     disguise(parent: Store, name: string): string;
-    /** Gives a new root its level and its first key. */
+    /** Gives a new root its first key. */
     found(root: Store): Promise<void>;
   };
   readonly account: { isRoot(store: Store): boolean };
@@ -110,13 +104,13 @@ export class StoreFactory {
    * admin.
    */
   async ensureChild({ name, type: typeName, parent, windowMs }: NewChild): Promise<Entry> {
-    const { adoption, upgrades, clockRepair, features } = this.#options;
+    const { adoption, clockRepair, features } = this.#options;
     checkStoreName(name);
     parent.gate.assert("use");
     // If the clock of this machine has been set, the node must deal with that before it dates a write.
     await clockRepair.notice();
 
-    const { genesis, type } = this.#deriveChild({ name, type: typeName, parent, windowMs });
+    const genesis = this.#deriveChild({ name, type: typeName, parent, windowMs });
     const isListed = (): boolean => parent.system.child(genesis.hash) !== undefined;
     const isNew = !isListed();
     if (isNew) {
@@ -127,16 +121,13 @@ export class StoreFactory {
     }
 
     // Unlike a new store, this one may have earlier writes of this node, which a new write would fork. So it is adopted
-    // like a child that a peer has made. It gets the level of its root from `followRoots`, which skips a store that may
-    // not be written yet.
+    // like a child that a peer has made.
     const entry = await adoption.adopt(parent, genesis);
-    await upgrades.followRoots();
 
-    // A derived genesis always has the first layout of its type, so that a newer layout does not change the id. So its
-    // creator raises the layout afterwards, unless writes are blocked, or a member lacks the newest one.
+    // A derived genesis keeps the first schema of its type, so that a newer one does not change the id. So its creator
+    // raises the store afterwards, unless writes are blocked.
     const { store } = entry;
-    const mayUpgrade = isNew && store !== undefined && !store.gate.check("system-write");
-    if (mayUpgrade && !upgrades.needsFirstLayout(parent, type)) await upgrades.raiseLayout(store);
+    if (isNew && store !== undefined && !store.gate.check("system-write")) await raiseToNewest(store);
     // The features take a created store for one without earlier writes, and write to it without waiting for a sync.
     if (isNew && store !== undefined) await features.emit("onCreated", store);
     return entry;
@@ -160,7 +151,7 @@ export class StoreFactory {
   /** With `mark`, the store is a draft. That function notes it as one, which must happen before the store has files. */
   async #create(wanted: Wanted, mark?: MarkDraft): Promise<Entry> {
     const { name, parent, windowMs } = wanted;
-    const { stores, upgrades, clockRepair, catalog, listings } = this.#options;
+    const { stores, clockRepair, catalog, listings } = this.#options;
     const encryption = isEncrypted(wanted) ? this.#options.encryption : undefined;
     const plainType = stores.type(wanted.type);
     const type = encryption?.typeOf(plainType) ?? plainType;
@@ -204,16 +195,13 @@ export class StoreFactory {
     });
     const store = entry.store!;
     if (admit !== undefined) await admit(store);
+    await raiseToNewest(store);
 
     if (parent === undefined) {
       if (encryption !== undefined) await encryption.found(store);
       if (name !== "") await store.submitSystem({ oneofKind: "setName", setName: { name } });
       // This writes the node's own name as a member. Children share the members of their root, and so need none.
       await this.#options.name.publish(store);
-    } else {
-      // A child must have the level of its root. `followRoots` raises all stores, but skips those that may still lack
-      // earlier writes of this node. The new one cannot have any, so `followRoot` raises it in any case.
-      await Promise.all([upgrades.followRoot(store), upgrades.followRoots()]);
     }
     return entry;
   }
@@ -228,10 +216,9 @@ export class StoreFactory {
     wanted: Omit<Wanted, "name" | "type">,
   ): { genesis: Offered; admit?: Founding["admit"] } {
     const { parent, windowMs, founding } = wanted;
-    const { signer, random, upgrades, people } = this.#options;
+    const { signer, random, people } = this.#options;
     const hlc = this.#clockOfGenesis(parent);
-    // A member may lack the newest layout of the type.
-    const schema = parent && upgrades.needsFirstLayout(parent, type) ? FIRST_LAYOUT_SCHEMA : undefined;
+    const schema = isBuiltIn(type) ? type.schema : undefined;
     const fields = { type, hlc, random, parent: parent?.genesisHash, windowMs, schema };
     // With a `founding`, the caller has made the genesis, and the values above are not used.
     if (founding !== undefined) return founding;
@@ -241,14 +228,11 @@ export class StoreFactory {
       return { genesis: createGenesis({ ...fields, signer }) };
     // An encrypted root has no key yet, and must not have names in plain text.
     const hiddenNames = wanted.isEncrypted && { name: "", personName: "" };
-    return foundWithPhrase(fields, { ...founder, phraseKey, level: people.firstLevel, ...hiddenNames });
+    return foundWithPhrase(fields, { ...founder, phraseKey, ...hiddenNames });
   }
 
   /** A destroyed store stays destroyed, so its name passes to the next *generation*, which has another id. */
-  #deriveChild({ name, type: typeName, parent, windowMs }: NewChild): {
-    genesis: Offered & { hash: Hash };
-    type: StoreType;
-  } {
+  #deriveChild({ name, type: typeName, parent, windowMs }: NewChild): Offered & { hash: Hash } {
     const { catalog, stores, account } = this.#options;
     const encryption = cipherOf(parent) && this.#options.encryption;
     // The id would let a keeper confirm a guess of the name, so it follows from a disguise. That does not work in an
@@ -261,7 +245,7 @@ export class StoreFactory {
     const child = { parent: parent.history.genesis.intention, name: idName, type, windowMs };
     for (let generation = 0; ; generation++) {
       const genesis = derivedGenesis({ ...child, generation });
-      if (!isDestroyed(catalog.rootOf(parent)?.store, genesis.hash)) return { genesis, type };
+      if (!isDestroyed(catalog.rootOf(parent)?.store, genesis.hash)) return genesis;
     }
   }
 

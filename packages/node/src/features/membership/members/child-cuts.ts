@@ -16,7 +16,6 @@ import type { weaver } from "@lattice/proto";
 import { CUT_TIPS_MAX, mayAdminister } from "@lattice/systemstore";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
 import type { Holdings } from "../../copies/receipts/holdings.ts";
-import type { Upgrades } from "../../health/upgrade/upgrade.ts";
 import { includesBytes, isAdminOf } from "./key-checks.ts";
 import { revocationsIn, timeOf, type Revocation } from "./revocations.ts";
 import { unkeptTips } from "./seen-writes.ts";
@@ -24,7 +23,6 @@ import type { MemberPorts } from "../../copies/receipts/member-ports.ts";
 
 export interface ChildCutsOptions extends MemberPorts {
   readonly holdings: Holdings;
-  readonly upgrades: Upgrades;
   readonly pruning: CheckpointSource;
 }
 
@@ -65,30 +63,24 @@ export class ChildCuts {
   }
 
   /**
-   * Writes what a store lacks: in a child the cuts, and in any store the *fence*, which is a raise of the level that
-   * pauses outdated software. Never rejects; a later call tries again.
+   * Writes the cuts that a child lacks. Never rejects; a later call tries again.
    *
    * With `isDue`, it cuts without asking `mayCut`, because a checkpoint is about to make the present writes final. That
    * applies only to members that have writes in this copy, since any other has none to become final.
    */
   async follow(store: Store, { isDue = false } = {}): Promise<void> {
-    const { catalog, upgrades } = this.#options;
+    const { catalog } = this.#options;
     try {
       const root = catalog.rootOf(store)?.store;
       // *Level ops* are the system ops that release 0.1 did not know. A root without them has no revocations.
       if (root?.system.hasLevelOps() !== true || !isAdminOf(root)) return;
+      // The cut for the root is a part of the revocation itself. `check` returns a block if this node may not write
+      // unasked now.
+      if (store === root || !isWhole(store) || store.gate.check("automatic-write")) return;
       const revocations = [...revocationsIn(root.system).values()];
-      // Outdated software would ignore revocations, and the rules for people. `check` returns a block if this node may
-      // not write unasked now.
-      const needsFence = revocations.length > 0 || root.system.hasPeople();
-      if (!needsFence || store.gate.check("automatic-write")) return;
-
-      // The cut for the root is a part of the revocation itself.
-      const toCut = store !== root && isWhole(store) ? revocations : [];
-      await Promise.all([
-        upgrades.raiseLevel(store, upgrades.fenceOf(root)),
-        ...toCut.map((each) => this.#complete(store, each, isDue && hasWritesOf(store, each.member))),
-      ]);
+      await Promise.all(
+        revocations.map((each) => this.#complete(store, each, isDue && hasWritesOf(store, each.member))),
+      );
     } catch {
       // The disk is full, or the store was closed.
     }

@@ -33,7 +33,6 @@ import { checkShape, type SessionExtension, type SessionPort, type SyncSession }
 import { NONCE_BYTES, revocationName, Role, signNotice, verifyNotice } from "@lattice/systemstore";
 import type { CopyGuard } from "../../copies/custody/copy-guard.ts";
 import { risksText, type Risk } from "../../copies/custody/risk.ts";
-import { isRelease01 } from "../../../compat/old-releases.ts";
 import type { Leaving } from "../../../stores/inventory.ts";
 import { LEAVE_SYNCS_MAX, LEAVE_WAIT_MS, LEFT_KEEP_MS, STAY_WARNING_MS } from "../../../limits.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
@@ -84,8 +83,8 @@ export class Departures implements NodeFeature {
   readonly #handOvers = new WeakMap<Store, Promise<void>>();
   /** The writes and files that no member confirmed in the last attempt. */
   readonly #risks = new WeakMap<Store, readonly Risk[]>();
-  /** The number of running calls of `whileWritesPause`. */
-  #pauseCount = 0;
+  /** The running calls of `whileWritesPause`. */
+  readonly #pauses = new Set<{ readonly only: Store | undefined }>();
 
   constructor(options: DeparturesOptions) {
     this.#options = options;
@@ -151,17 +150,20 @@ export class Departures implements NodeFeature {
    */
   attach(store: Store): void {
     const { catalog } = this.#options;
-    const isBlocked = (): boolean => this.#pauseCount > 0 || catalog.rootOf(store)?.row.leaving !== undefined;
+    const isPaused = (): boolean =>
+      this.#pauses.size > 0 && [...this.#pauses].some(({ only = store }) => only === store);
+    const isBlocked = (): boolean => isPaused() || catalog.rootOf(store)?.row.leaving !== undefined;
     store.gate.set("leaving", () => (isBlocked() ? { kind: "leaving" } : undefined));
   }
 
-  /** Blocks the user's writes in all stores during `work`, so that none comes between a check and a deletion. */
-  async whileWritesPause(work: () => Promise<void>): Promise<void> {
-    this.#pauseCount += 1;
+  /** Blocks the user's writes in one store or all during `work`, so that none comes between a check and a deletion. */
+  async whileWritesPause(work: () => Promise<void>, only?: Store): Promise<void> {
+    const pause = { only };
+    this.#pauses.add(pause);
     try {
       await work();
     } finally {
-      this.#pauseCount -= 1;
+      this.#pauses.delete(pause);
     }
   }
 
@@ -222,11 +224,10 @@ export class Departures implements NodeFeature {
     if (root.system.hasPeople() || root.roster.can(root.author, "write"))
       return await writeStepDown(root, { role: Role.UNSPECIFIED, nonce });
 
-    // A peer's software is unknown until its hello has arrived, and release 0.1 does not know the notice.
+    // A peer gets nothing until its hello has shown that it is new enough.
     const { signature } = signNotice(signer, root.genesisHash, nonce);
     for (const session of connector.sessions(root))
-      if (session.software !== undefined && !isRelease01(session.software))
-        session.send({ oneofKind: "leave", leave: { nonce, signature } });
+      if (session.software !== undefined) session.send({ oneofKind: "leave", leave: { nonce, signature } });
   }
 
   /**

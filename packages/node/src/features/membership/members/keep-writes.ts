@@ -8,10 +8,9 @@
 import { assertEffect, writeCut, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
 import { equalBytes, LatticeError, type Clock, type PubKey } from "@lattice/model";
-import { TICKET_LEVEL } from "@lattice/systemstore";
-import type { Membership } from "../../../stores/membership.ts";
+import { nameInTeam } from "../../../stores/children/data-child-name.ts";
+import { assertMigrated } from "../people/migration/assert-migrated.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
-import type { MemberReadiness, Upgrades } from "../../health/upgrade/upgrade.ts";
 import { includesBytes } from "./key-checks.ts";
 import { missedWrites, type MissedWrites } from "./missed-writes.ts";
 
@@ -28,22 +27,16 @@ export interface KeepRequest {
 export interface Kept {
   /** The stores with cut writes of the devices. `cutCount` of those writes are dated too late, and stay cut. */
   readonly stores: readonly { store: Store; name: string; keptCount: number; cutCount: number }[];
-  /** Whether the level of the root rises, which cannot be undone. */
-  readonly raisesLevel: boolean;
-  /** Members and keepers that this pauses, or may pause. */
-  readonly outdated: readonly MemberReadiness[];
 }
 
 interface KeepPorts {
   readonly clock: Clock;
   readonly catalog: StoreCatalog;
-  readonly membership: Membership;
-  readonly upgrades: Upgrades;
 }
 
 /** Resolves when the new cuts are on disk, and the writes show. */
 export async function keepWrites(root: Store, request: KeepRequest, ports: KeepPorts): Promise<Kept> {
-  const { clock, catalog, membership, upgrades } = ports;
+  const { clock, catalog } = ports;
   const { devices, untilMs, isDryRun } = request;
   assertAdmin(root, "keep cut writes");
   if (untilMs !== undefined && untilMs > clock.now())
@@ -66,21 +59,14 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
     const keptCount = countOf(missedIn(store, untilMs));
     // Without a limit of time, all cut writes of the devices count as missed.
     const allCount = countOf(missedIn(store, END_OF_TIME_MS));
-    const name = catalog.nameOf(catalog.entryOf(store)!);
+    const name = nameInTeam(catalog, catalog.entryOf(store)!);
     return allCount === 0 ? [] : { store, name, keptCount, cutCount: allCount - keptCount };
   });
   const due = counts.filter(({ keptCount }) => keptCount > 0).map(({ store }) => store);
 
-  // A child accepts `Cut` ops anyway, but a root only from level 4, which is `TICKET_LEVEL`. `raiseFence` raises the
-  // level and pauses older software, so the result names the peers that may run such software.
-  const raisesLevel = due.includes(root) && root.system.levelNow() < TICKET_LEVEL;
-  const affectedPeers = raisesLevel ? membership.peersOf(root) : [];
-  const outdated = affectedPeers
-    .map((peer) => ({ peer, readiness: upgrades.levelOf(peer, TICKET_LEVEL) }))
-    .filter(({ readiness }) => readiness !== "ready");
-  if (isDryRun === true) return { stores: counts, raisesLevel, outdated };
+  if (isDryRun === true) return { stores: counts };
 
-  if (raisesLevel) await upgrades.raiseFence(root, TICKET_LEVEL);
+  if (due.includes(root)) assertMigrated(root);
   for (const store of due) {
     for (const { member, cuts } of missedIn(store, untilMs))
       for (const cut of cuts) {
@@ -90,5 +76,5 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
     // The kept writes show only when the state has applied them.
     await store.state?.rebuilt();
   }
-  return { stores: counts, raisesLevel, outdated };
+  return { stores: counts };
 }

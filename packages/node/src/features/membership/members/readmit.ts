@@ -29,7 +29,7 @@ import { isUnconfirmed } from "../people/grants.ts";
 import { keysToReadmit } from "../people/has-gone-alone.ts";
 import { closingThatKeeps, cutUseOf, lacksOwnClosing } from "../people/tickets.ts";
 import { includesBytes, isAdminOf, isInvite } from "./key-checks.ts";
-import { grantRole, isOwnPerson, NO_REVOCATION, roleOfPerson, type RoleOutcome } from "./role-steps.ts";
+import { grantRole, isOwnPerson, roleOfPerson, type RoleOutcome } from "./role-steps.ts";
 
 /** The default role is the present one of the member's person, or else the last one that the member was granted. */
 export async function readmit(
@@ -45,8 +45,7 @@ export async function readmit(
     );
 
   const isBack = await keepUse(root, member, { role, random });
-  if (isBack)
-    return { from: Role.UNSPECIFIED, to: roster.roleOf(member), devices: [member], ...NO_REVOCATION };
+  if (isBack) return { from: Role.UNSPECIFIED, to: roster.roleOf(member), devices: [member] };
 
   // A device whose admission is cut is in no person now. Its consent, if that can be trusted, names the person to which
   // it returns, and whose role it gets.
@@ -95,7 +94,6 @@ export async function readmit(
     from: Role.UNSPECIFIED,
     to,
     devices,
-    ...NO_REVOCATION,
     ...(warnings.length > 0 && { warnings }),
   };
 }

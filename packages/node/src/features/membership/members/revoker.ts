@@ -6,8 +6,7 @@
  * writes that count with the old role. The cut for the root is a part of the revocation, and each child store gets its
  * own. If this node cannot write a child's cut now, an admin's node adds it later; see `ChildCuts`.
  *
- * The *fence* is a raise of the store's level that pauses software which would ignore the revocation. A person's keys
- * are devices, invites and *recovery keys*, which a recovery phrase opens. A *step down* is a key's own op that lowers
+ * A person's keys are devices, invites and *recovery keys*, which a recovery phrase opens. A *step down* is a key's own op that lowers
  * its role, and has no cut. `Role.UNSPECIFIED` is no role at all, and a key's `terms` are its grants of a role.
  */
 import { assertEffect, writeCut, type Store } from "@lattice/kernel";
@@ -27,7 +26,6 @@ import type { Reach } from "../../../reach/reach.ts";
 import type { Connector } from "../../../sessions/connector.ts";
 import type { Actor } from "../people/actor.ts";
 import { spareFounding } from "../people/spare-founding.ts";
-import type { MemberReadiness, Upgrades } from "../../health/upgrade/upgrade.ts";
 import { assertMayRevoke, type RankPorts } from "./assert-may-revoke.ts";
 import type { ChildCuts } from "./child-cuts.ts";
 import { includesBytes, isAdminOf, isDevice } from "./key-checks.ts";
@@ -52,7 +50,6 @@ export interface RevokerOptions extends PreviewPorts, RankPorts {
   readonly random: Random;
   readonly connector: Connector;
   readonly reach: Reach;
-  readonly upgrades: Upgrades;
   readonly childCuts: ChildCuts;
   /** A checkpoint makes the writes that it covers final, even those that a revocation should cut. See `Pruning`. */
   readonly pruning: {
@@ -69,10 +66,6 @@ export interface Revoked {
   readonly cut: CutPreview;
   /** The names of the other people whose admission is cut. */
   readonly evicted?: readonly string[];
-  /** Whether the level of the store rises, which cannot be undone. */
-  readonly raisesFence: boolean;
-  /** Members that the fence pauses, or may pause. They keep serving a removed member until they are updated. */
-  readonly outdated: readonly MemberReadiness[];
   readonly warnings: readonly Reason[];
 }
 
@@ -110,11 +103,8 @@ export class Revoker {
     if (request.isDryRun === true) return outcome;
     if (request.force !== true) assertNoEviction([outcome]);
 
-    await this.#raiseFence(root);
     await this.#write(root, request);
     await this.#revokeRevealed(root, request);
-    // If a revoked member wrote the fence, the cut may have cancelled it, so it is raised again.
-    await this.#raiseFence(root);
 
     // A thief may have removed this node, so that peers refuse it. Only the recovery key can then act, and its
     // revocation of the thief has undone that removal. So the peers are dialled again.
@@ -147,29 +137,13 @@ export class Revoker {
 
   #preview(root: Store, request: Request): Revoked {
     const plan = planOf(root, request);
-    const fenceLevel = this.#options.upgrades.fenceOf(root);
     const stores = [root, ...this.#readyChildren(root, plan, request)];
     const cut = previewCut(stores, { ...request, plan }, this.#options);
     return {
       cut,
       evicted: evictedNames(root, { cut, plan }),
-      raisesFence: root.system.levelNow() < fenceLevel,
-      outdated: this.#outdatedMembers(root, request, fenceLevel),
       warnings: this.#warnings(root, request, { plan, cut }),
     };
-  }
-
-  /** The members that stay in the store, and are not known to support the level of the fence. */
-  #outdatedMembers(root: Store, { targets, role }: Request, fenceLevel: number): MemberReadiness[] {
-    const { upgrades } = this.#options;
-    const stays = (peer: PubKey): boolean => role !== Role.UNSPECIFIED || !includesBytes(targets, peer);
-    // Older software cannot join a store that has tickets, so unknown software there is new enough.
-    const mayBeOutdated = ({ readiness }: MemberReadiness): boolean =>
-      readiness === "unknown" ? !root.system.hasTickets() : readiness !== "ready";
-    return upgrades
-      .plan(root)
-      .members.map(({ peer }) => ({ peer, readiness: upgrades.levelOf(peer, fenceLevel) }))
-      .filter((member) => mayBeOutdated(member) && stays(member.peer));
   }
 
   #warnings(
@@ -211,14 +185,6 @@ export class Revoker {
     if (!mayAdminister(role)) warnings.push(...unseenWrites(root, request, ports));
     if (!request.isSynced && plan.invitesToClose().some(isUnused)) warnings.push(unseenJoins(root));
     return warnings;
-  }
-
-  /**
-   * Only an admin can raise the level. Any other member revokes only keys of its own person, and a store with people
-   * has its fence already.
-   */
-  async #raiseFence(root: Store): Promise<void> {
-    if (isAdminOf(root)) await this.#options.upgrades.raiseFence(root);
   }
 
   /**

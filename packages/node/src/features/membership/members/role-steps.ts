@@ -64,9 +64,6 @@ export interface RoleOutcome extends Omit<Revoked, "cut" | "warnings"> {
 /** A request together with the key that signs it, and with whether the sync before it has succeeded. */
 export type Acting = RoleRequest & { readonly actor: Actor; readonly isSynced: boolean };
 
-/** The part of an outcome for a change that has revoked nothing. */
-export const NO_REVOCATION = { raisesFence: false, outdated: [] };
-
 /**
  * Gives the keys a role, and returns the devices among those that get it. A `consent` is a key's signed agreement to
  * belong to a person, and puts it there. Without one, each key stays in its person.

@@ -25,7 +25,6 @@ import {
   devicesAmong,
   grantRole,
   isOwnPerson,
-  NO_REVOCATION,
   roleOfPerson,
   stepDownAs,
   type Acting,
@@ -69,7 +68,7 @@ export class RoleWriter {
     if (role < from) return { from, to: role, ...(await this.#stepDown(root, request)) };
 
     const { devices, warnings } = await raise(root, keysToRaise(root, request, from), request);
-    return { from, to: role, devices, ...NO_REVOCATION, ...(warnings.length > 0 && { warnings }) };
+    return { from, to: role, devices, ...(warnings.length > 0 && { warnings }) };
   }
 
   /** Removes another person, or lowers its role. */
@@ -143,8 +142,7 @@ export class RoleWriter {
     const above = presentKeys(system, author).filter((key) => roster.changeTo(key, role) === "lower");
     const targets = above.filter((key) => !includesBytes([author, actor.key], key));
     const devices = devicesAmong(root, above);
-    const revoked =
-      targets.length === 0 ? NO_REVOCATION : await this.#revoker.revoke(root, { ...request, targets });
+    const revoked = targets.length === 0 ? {} : await this.#revoker.revoke(root, { ...request, targets });
 
     if (isDryRun !== true) {
       // No key can revoke itself. So a recovery key that acts steps down, and then this node does.

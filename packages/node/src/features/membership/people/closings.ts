@@ -24,7 +24,7 @@ import {
 import { ownActor } from "./actor.ts";
 import type { Step } from "./key-chain.ts";
 import { isForDevice } from "./key-invites.ts";
-import { level3Closing } from "./level-3-closing.ts";
+import { level3Closing } from "./migration/level-3-closing.ts";
 import { ticketClosing, ticketTermsOf } from "./tickets.ts";
 
 interface Withdrawal {

@@ -29,12 +29,13 @@ interface Facts {
 
 /**
  * Returns the keys of the invites to close. `syncedMs` is the present time if this node has just synced, and undefined
- * otherwise. `lacksKeeper` says that it is not in sync with one of the store's keepers.
+ * otherwise. `lacksKeeper` says that it is not in sync with one of the store's keepers, and `lacksPeer` the same of any
+ * other member or keeper.
  */
 export function dueInvites(
   root: Store,
   syncedMs: number | undefined,
-  { lacksKeeper = false } = {},
+  { lacksKeeper = false, lacksPeer = false } = {},
 ): PubKey[] {
   const { system, author } = root;
   const isSynced = syncedMs !== undefined;
@@ -53,7 +54,9 @@ export function dueInvites(
       isLongExpired: isSynced && syncedMs - Number(invite.expiresMs) > INVITE_CLOSING_WAIT_MS,
     };
     const isTicket = ticketTermsOf(system, key).length > 0;
-    const isDue = isTicket ? isTicketDue(root, facts, { lacksKeeper }) : isLevel3InviteDue(root, facts);
+    const isDue = isTicket
+      ? isTicketDue(root, facts, { lacksKeeper })
+      : isLevel3InviteDue(root, facts, { lacksPeer });
     return isDue ? key : [];
   });
 }
@@ -87,15 +90,20 @@ function isTicketDue(root: Store, facts: Facts, { lacksKeeper }: { lacksKeeper: 
  * Two nodes that close an invite of level 3 may keep different uses, and then none counts. So all but the inviter wait
  * a long time. Even then, they leave an unused invite to an inviter that is still a member.
  */
-function isLevel3InviteDue({ system, roster, author }: Store, facts: Facts): boolean {
+function isLevel3InviteDue(
+  { system, roster, author }: Store,
+  facts: Facts,
+  { lacksPeer }: { lacksPeer: boolean },
+): boolean {
   const { invite, key, isOwn, isUsedUp, isSynced, isLongExpired } = facts;
   const hasInviterGone = !roster.can(invite.inviter as PubKey, "read");
   const isTime = isOwn ? isUsedUp || isLongExpired : isLongExpired && (isUsedUp || hasInviterGone);
+  // A member that has not heard of a withdrawal may have let a newcomer in, whose writes a closing would cut.
+  const isWithdrawn = invite.revoked && (isLongExpired || !lacksPeer);
   // A thief could go on admitting devices with an invite that a replaced recovery phrase has made. So any synced node
-  // closes an invite that is withdrawn, or whose maker has lost its role. It waits for nobody, despite the risk of two
-  // closings. Phrases can be replaced only from level 4 on, which `hasTickets` tests, so lower levels keep the rule
-  // above.
-  const isAbandoned = isSynced && system.hasTickets() && (invite.revoked || hasMakerLostRole(system, key));
+  // closes an invite whose maker has lost its role, despite the risk of two closings. Phrases can be replaced only from
+  // level 4 on, which `hasTickets` tests, so lower levels keep the rule above.
+  const isAbandoned = isSynced && system.hasTickets() && (isWithdrawn || hasMakerLostRole(system, key));
   return (isTime || isAbandoned) && needsClosing(system, { key, closer: author });
 }
 

@@ -9,7 +9,7 @@
  * The *seed* of a recovery key is its private half. No device keeps it: the log has it in a box that only the phrase
  * opens.
  */
-import { createGenesis, type NewGenesis, type Offered, type Store } from "@lattice/kernel";
+import { createGenesis, STORE_LEVEL, type NewGenesis, type Offered, type Store } from "@lattice/kernel";
 import { agreementOps } from "@lattice/kernel/internal";
 import type { Hash, Random, Signer } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
@@ -46,8 +46,7 @@ export interface Founding {
   readonly admit: (root: Store) => Promise<unknown>;
 }
 
-/** `level` is the level of the protocol at which the store starts. */
-type Founder = Newcomer & { readonly phraseKey: Uint8Array; readonly level: number };
+type Founder = Newcomer & { readonly phraseKey: Uint8Array };
 
 export function foundWithPhrase(wanted: Omit<NewGenesis, "signer">, founder: Founder): Founding {
   const recovery = newRecoveryKey(founder.phraseKey, wanted.random);
@@ -67,11 +66,11 @@ export function foundWithPhrase(wanted: Omit<NewGenesis, "signer">, founder: Fou
 export function foundingSteps(
   genesisHash: Hash,
   recovery: ReturnType<typeof newRecoveryKey>,
-  { signer, name, personName, phraseKey, level }: Founder,
+  { signer, name, personName, phraseKey }: Founder,
 ): Step[] {
   const seat = { genesisHash, person: recovery.signer.publicKey, role: Role.OWNER };
   return [
-    ...agreementOps({ level }).map((op) => ({ op })),
+    ...agreementOps({ level: STORE_LEVEL }).map((op) => ({ op })),
     recoveryAdmission(recovery, seat, phraseKey),
     admission(signer, seat, { name }),
     ...naming(personName),
@@ -101,7 +100,7 @@ export function admission(
   { kind = KeyKind.UNSPECIFIED, ...fields }: Partial<weaver.Admit> & { readonly kind?: KeyKind },
 ): Step {
   const consent = signConsent(signer, genesisHash, { person, kind });
-  // The format requires `secretHash` and `name`. Empty, they redeem no invite and give no name.
+  // The format requires `secretHash` and `name`. Empty, they use no invite and give no name.
   const admit = { member: signer.publicKey, role, secretHash: NOTHING, name: "", consent, ...fields };
   return systemStep({ oneofKind: "admit", admit });
 }

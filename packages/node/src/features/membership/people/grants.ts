@@ -86,11 +86,8 @@ function leadingTermOf(system: SystemState, key: PubKey): weaver.Term | undefine
   return standing && leadingTerm(standing);
 }
 
-/**
- * How many more devices of this node's person would get sessions. From level 4 on, which is what `hasTickets` tests,
- * recovery keys count towards that limit too.
- */
+/** How many more devices of this node's person would get sessions. Recovery keys count towards that limit too. */
 export function freePlaces({ system, author }: { system: SystemState; author: PubKey }): number {
-  const phraseCount = system.hasTickets() ? system.recoveryKeysOf(author).length : 0;
+  const phraseCount = system.recoveryKeysOf(author).length;
   return DEVICES_MAX - system.devicesOf(author).length - phraseCount;
 }

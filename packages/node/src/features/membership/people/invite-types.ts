@@ -31,9 +31,6 @@ export interface MadeInvite {
    * How far the best of the token's addresses reaches, such as this machine or the internet. Undefined if it has none.
    */
   readonly scope?: Scope | undefined;
-  /**
-   * The other members that the token names, in case the inviter cannot be reached. One with `canAdmit` can admit the
-   * newcomer as soon as the invite has synced to it. The rest only relay.
-   */
-  readonly helpers: readonly { peer: PubKey; addresses: readonly string[]; canAdmit: boolean }[];
+  /** The other members that the token names. Each can let the newcomer in, as soon as the invite has synced to it. */
+  readonly helpers: readonly { peer: PubKey; addresses: readonly string[] }[];
 }

@@ -1,7 +1,7 @@
 /**
- * Makes and reads the invites that are keys (people.md §3, §6).
+ * Makes and reads invites (people.md §3, §6).
  *
- * From level 3 on, the secret in an invite's token is the seed of a key. The inviter admits that key with the invite's
+ * The secret in an invite's token is the seed of a key. The inviter admits that key with the invite's
  * role, and the newcomer signs its own admission with it. Like any key, it signs a *consent* to its person. That is the
  * inviter's person if the invite adds a device. Otherwise the invite's key is its own person, and its user founds a new
  * one.
@@ -13,7 +13,7 @@ import { inviteSigner, KeyKind, type Role, type InviteState, type SystemState } 
 import { admission } from "./enrolment.ts";
 import type { Step } from "./key-chain.ts";
 
-/** The admission that creates an invite. With `uses`, it is a ticket, which needs level 4. */
+/** The admission that creates an invite. */
 export function inviteStep(
   { system, genesisHash, author }: Store,
   invite: {
@@ -21,7 +21,7 @@ export function inviteStep(
     role: Role;
     expiresMs: number;
     isForDevice?: boolean | undefined;
-    uses?: number | undefined;
+    uses: number;
   },
 ): Step {
   const signer = inviteSigner(invite.secret);
@@ -29,8 +29,7 @@ export function inviteStep(
   const fields = {
     kind: KeyKind.INVITE,
     expiresMs: BigInt(invite.expiresMs),
-    // A number of uses makes the invite a ticket, so an invite of level 3 leaves the field out.
-    ...(invite.uses && { uses: invite.uses }),
+    uses: invite.uses,
   };
   return admission(signer, { genesisHash, person, role: invite.role }, fields);
 }
@@ -52,19 +51,4 @@ export function consentOfInvite(system: SystemState, key: PubKey): weaver.Consen
  */
 export function isForDevice(system: SystemState, { key }: Pick<InviteState, "key">): boolean {
   return key !== undefined && system.inviteTermOf(key as PubKey)?.person !== undefined;
-}
-
-/**
- * The unused invites that have expired, and must still be withdrawn. Below level 4, such an invite gets the new keys of
- * an encrypted store until then. From level 4 on, that ends with its expiry. An invite that is not a key never gets
- * any.
- */
-export function expiredInvites(system: SystemState, nowMs: number): InviteState[] {
-  // `hasTickets` means level 4. `usedBy` is a key, which is empty until the invite is used up.
-  if (system.hasTickets()) return [];
-  return system
-    .invites()
-    .filter(
-      ({ key, usedBy, revoked, expiresMs }) => key && usedBy.length === 0 && !revoked && expiresMs <= nowMs,
-    );
 }

@@ -4,14 +4,12 @@
  * A person is a group of keys in a root store: devices, invites, and the *recovery keys* that a recovery phrase opens.
  * This feature saves two facts about its person, for all stores: the name, and the public key of the phrase, but not
  * the phrase itself. A phrase *covers* a store while it has a recovery key there. Without being asked, this feature
- * also writes the name and a recovery key to stores that lack them, and ends the invites that are over. The rules
- * depend on a store's level: it has people from level 3 on, and *tickets*, a safer kind of invite, from level 4 on.
+ * also writes the name and a recovery key to stores that lack them, and ends the invites that are over.
  *
  * An invite is a key too. To *withdraw* it only makes members refuse it. To *close* it is to revoke its key, with a
  * cut.
  */
 import type { Store } from "@lattice/kernel";
-import { cipherOf } from "@lattice/kernel/internal";
 import {
   advice,
   coded,
@@ -28,35 +26,25 @@ import {
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { SyncSession } from "@lattice/sync";
-import {
-  DEVICE_INVITE_MS,
-  DEVICES_MAX,
-  KeyKind,
-  PEOPLE_LEVEL,
-  TICKET_LEVEL,
-  type InviteState,
-} from "@lattice/systemstore";
+import { DEVICE_INVITE_MS, DEVICES_MAX, KeyKind } from "@lattice/systemstore";
 import type { NodeFeature } from "../../../feature.ts";
-import { EXPIRED_INVITE_WARNING_MS } from "../../../limits.ts";
+import { assertMigrated, isMigrated } from "./migration/assert-migrated.ts";
 import { checkName, type NodeName } from "../../../stores/node-name.ts";
 import type { Connector } from "../../../sessions/connector.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Inventory } from "../../../stores/inventory.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { MadeInvite, NewInvite } from "./invite-types.ts";
-import type { Upgrades } from "../../health/upgrade/upgrade.ts";
 import { ownActor } from "./actor.ts";
 import type { Newcomer } from "./enrolment.ts";
 import { freePlaces } from "./grants.ts";
-import { systemStep } from "./key-chain.ts";
-import { expiredInvites } from "./key-invites.ts";
 import { bindRetiredPhrases } from "./bind-phrases.ts";
 import { closingSteps } from "./closings.ts";
 import { dueInvites } from "./due-invites.ts";
 import { keysOfPhrase, newPhrase } from "./phrase/phrase.ts";
-import { addPhrase, UPGRADE, isKnownPhrase, recoveryKeysFor, mayAddPhrase } from "./phrases.ts";
+import { addPhrase, isCovered, isKnownPhrase, recoveryKeysFor } from "./phrases.ts";
 import { removalAdvice } from "./rank/seniors.ts";
-import { strangeKeys } from "./strange-keys.ts";
+import { strangeKeys } from "./migration/strange-keys.ts";
 
 export interface PeopleOptions {
   readonly signer: Signer;
@@ -68,10 +56,7 @@ export interface PeopleOptions {
   readonly connector: Connector;
   readonly membership: Membership;
   readonly admissions: { invite(root: Store, invite: NewInvite): Promise<MadeInvite> };
-  readonly upgrades: Upgrades;
-  readonly account: { readonly exists: boolean };
-  /** The level at which a root with people starts. Default: the level of tickets. */
-  readonly firstLevel?: number | undefined;
+  readonly account: { readonly exists: boolean; adoptPhrase(phrase: string): Promise<void> };
 }
 
 export interface NewPerson {
@@ -97,11 +82,6 @@ export class People implements NodeFeature {
     return this.#phraseKey !== undefined;
   }
 
-  /** The level at which a root with people starts. */
-  get firstLevel(): number {
-    return this.#options.firstLevel ?? TICKET_LEVEL;
-  }
-
   /** This node, as a store that it creates or joins gets to know it. */
   get newcomer(): Newcomer {
     const { signer, random, name } = this.#options;
@@ -120,6 +100,7 @@ export class People implements NodeFeature {
   async create({ phrase, name, force }: NewPerson): Promise<Store[]> {
     if (name) checkName(name, "person");
     const { publicKey } = keysOfPhrase(phrase);
+    await this.#options.account.adoptPhrase(phrase);
     this.assertMayUse(publicKey);
     if (force !== true && this.#hasOtherPhrase(publicKey))
       throw new LatticeError(
@@ -132,8 +113,7 @@ export class People implements NodeFeature {
 
     const covered = [];
     for (const root of this.uncovered()) {
-      const isCovered = await this.cover(root);
-      if (isCovered) covered.push(root);
+      if (await this.cover(root)) covered.push(root);
     }
     return covered;
   }
@@ -145,6 +125,12 @@ export class People implements NodeFeature {
         "failed-precondition",
         reason`the phrase of an account cannot be replaced in place: ${advice("new-phrase", "move to an account with a new phrase")}`,
       );
+  }
+
+  /** A phrase that no store can take before its migration would only seem to protect the user. */
+  assertMayCover(phraseKey: Uint8Array): void {
+    const roots = this.roots();
+    if (!roots.some((root) => isMigrated(root) || isCovered(root, phraseKey))) roots.forEach(assertMigrated);
   }
 
   /** Saves the public key of the phrase, or forgets it. This changes no store. */
@@ -161,7 +147,7 @@ export class People implements NodeFeature {
   async cover(root: Store): Promise<boolean> {
     // `gate.check` returns the block that stops an action, if any. A "device-write" is an op about this node's own
     // person.
-    if (!mayAddPhrase(root) || !root.system.isMember(root.author) || root.gate.check("device-write"))
+    if (!isMigrated(root) || !root.system.isMember(root.author) || root.gate.check("device-write"))
       return false;
     await addPhrase(root, {
       actor: ownActor(root),
@@ -197,11 +183,10 @@ export class People implements NodeFeature {
 
   /** Makes an invite with which another device joins this node's person. */
   async addDevice(store: Store): Promise<MadeInvite> {
-    const { catalog, admissions, upgrades } = this.#options;
+    const { catalog, admissions } = this.#options;
     const root = catalog.openRootOf(store);
     assertMayAddDevice(root);
 
-    if (!root.system.hasPeople()) await upgrades.raiseFence(root, this.firstLevel);
     return await admissions.invite(root, {
       role: root.roster.roleOf(),
       expiresInMs: DEVICE_INVITE_MS,
@@ -216,24 +201,7 @@ export class People implements NodeFeature {
 
   findings(root: Store): Reason[] {
     if (!root.system.hasPeople()) return [];
-    const findings = [...strangeKeys(root), ...devicesWithLowerRole(root)];
-
-    // The inviter or an admin usually withdraws an expired invite, so the warning waits a while for that.
-    const longExpired = leakingInvites(root, this.#options.clock.now() - EXPIRED_INVITE_WARNING_MS);
-    if (longExpired.length > 0)
-      findings.push(
-        reason`an expired invite still opens new writes, until an admin or its inviter is online: to end that, ${UPGRADE}`,
-      );
-    return findings;
-  }
-
-  /** Invites may have expired while the node was off. */
-  onStarted(): Promise<unknown> {
-    return this.onTick();
-  }
-
-  onTick(): Promise<unknown> {
-    return Promise.all(this.roots().map((root) => this.#withdrawExpired(root)));
+    return [...strangeKeys(root), ...devicesWithLowerRole(root)];
   }
 
   /**
@@ -263,17 +231,6 @@ export class People implements NodeFeature {
     ]);
   }
 
-  /** A withdrawal cuts no use of the invite, so it needs no sync first. */
-  async #withdrawExpired(root: Store): Promise<unknown> {
-    const mayWithdraw = ({ inviter }: InviteState): boolean =>
-      root.roster.can(root.author, "admin") || equalBytes(inviter, root.author);
-    const due = leakingInvites(root, this.#options.clock.now()).filter(mayWithdraw);
-    if (due.length === 0 || !mayWriteUnasked(root)) return;
-    return await ownActor(root).write(
-      due.map(({ secretHash }) => systemStep({ oneofKind: "uninvite", uninvite: { secretHash } })),
-    );
-  }
-
   /**
    * Revokes the keys of the invites that are over, so that no holder of a token can backdate a use. That cuts the uses
    * which this node has not seen, so most invites wait until it has just synced.
@@ -287,24 +244,23 @@ export class People implements NodeFeature {
 
     // A keeper admits newcomers too, so one that is not in sync may have uses that this node has not seen. The closing
     // of a withdrawn ticket then waits.
-    const lacksKeeper = membership
-      .keepersOf(root)
-      .some((key) => connector.session(root, key)?.isSame !== true);
-    const due = dueInvites(root, isSynced ? clock.now() : undefined, { lacksKeeper });
+    const isApart = (key: PubKey): boolean => connector.session(root, key)?.isSame !== true;
+    const lacksKeeper = membership.keepersOf(root).some(isApart);
+    const lacksPeer = membership.peersOf(root).some(isApart);
+    const due = dueInvites(root, isSynced ? clock.now() : undefined, { lacksKeeper, lacksPeer });
     // An empty list writes nothing.
     const closing = ownActor(root).write(due.flatMap((key) => closingSteps(root, key, random)));
     return await Promise.all([closing, isSynced && bindRetiredPhrases(root, random)]);
   }
 
   /**
-   * Whether to add the phrase unasked, as after an upgrade. That needs level 4, from which any device can add one. A
-   * phrase that was removed may have leaked. So this is false if the person has ever had any phrase in the store, or if
-   * any person has ever had this one.
+   * Whether to add the phrase unasked, as after a migration. A phrase that was removed may have leaked. So this is false
+   * if the person has ever had any phrase in the store, or if any person has ever had this one.
    */
   #lacksPhrase(root: Store): boolean {
     const { system, author } = root;
     const phraseKey = this.#phraseKey;
-    if (!system.hasTickets() || phraseKey === undefined) return false;
+    if (phraseKey === undefined) return false;
     const hasHadPhrase = system.keysOf(author).some((key) => system.kindOf(key) === KeyKind.RECOVERY);
     return !hasHadPhrase && !isKnownPhrase(root, phraseKey);
   }
@@ -330,18 +286,11 @@ export class People implements NodeFeature {
 }
 
 function assertMayAddDevice(root: Store): void {
-  const { system, roster, author, gate } = root;
+  const { roster, author, gate } = root;
   gate.assert("use");
   // A reader may add a device. For a node without any role, the gate has the right error.
   if (!roster.can(author, "read")) gate.assert("system-write");
-
-  // An admin that is the only member can raise the level at once, because that pauses nobody else's software.
-  const mayRaiseLevel = roster.can(author, "admin") && system.memberKeys().length === 1;
-  if (!system.hasPeople() && !mayRaiseLevel)
-    throw new LatticeError(
-      "failed-precondition",
-      reason`devices need level ${String(PEOPLE_LEVEL)} of the store: once all members are updated, an admin can ${advice("upgrade", "upgrade the store")}`,
-    );
+  assertMigrated(root);
 
   if (freePlaces(root) <= 0) {
     const text = reason`a person can have ${String(DEVICES_MAX)} devices and phrases: remove one first; ${advice("list-devices", "see the list of devices")}`;
@@ -365,14 +314,6 @@ function devicesWithLowerRole(root: Store): Reason[] {
     );
     return reason`${name} has a lower role than the first device of ${person}: give ${person} that role again, or ${remove}`;
   });
-}
-
-/**
- * The invites that had expired at this time, but still get the new keys of an encrypted store. That happens only at
- * level 3. A store without a cipher has no such keys.
- */
-function leakingInvites(root: Store, atMs: number): InviteState[] {
-  return cipherOf(root) === undefined ? [] : expiredInvites(root.system, atMs);
 }
 
 /**

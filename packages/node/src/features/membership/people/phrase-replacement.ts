@@ -10,21 +10,24 @@ import { writeRevocation, type Store } from "@lattice/kernel";
 import {
   advice,
   equalBytes,
+  formatStoreId,
   LatticeError,
   reason,
   reasonOf,
   type Clock,
+  type PubKey,
   type Random,
   type Reason,
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { NONCE_BYTES, Role } from "@lattice/systemstore";
+import { assertMigrated } from "./migration/assert-migrated.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import { actorOf } from "./actor.ts";
 import { systemStep } from "./key-chain.ts";
 import { keysOfPhrase } from "./phrase/phrase.ts";
 import type { People } from "./people.ts";
-import { addPhrase, isCovered, recoveryKeysFor, UPGRADE, type Adding } from "./phrases.ts";
+import { addPhrase, isCovered, recoveryKeysFor, type Adding } from "./phrases.ts";
 import { COPY_WITHOUT, turnToSeniors } from "./rank/seniors.ts";
 
 interface PhraseReplacementOptions {
@@ -56,11 +59,11 @@ export class PhraseReplacement {
     const ownRoots = people.roots();
     if (old && !ownRoots.some((root) => isCovered(root, old.phraseKey)))
       throw new LatticeError("permission-denied", "the old phrase covers none of this node's stores");
+    people.assertMayCover(phraseKey);
 
     // From now on, new stores get the new phrase, even if some of the present ones fail below.
     await people.usePhrase(phraseKey);
 
-    const mayKeepOld = (why: Reason): Reason[] => [reason`it may keep the old phrase: ${why}`];
     const rootEntries = catalog.entries().filter(({ row }) => row.parentHash === undefined);
     const leftToDo: Reason[] = [];
     for (const entry of rootEntries) {
@@ -69,39 +72,49 @@ export class PhraseReplacement {
       // `problem`, because the node may have a role there.
       if (store !== undefined && !ownRoots.includes(store)) continue;
       const lines = store
-        ? await this.#replaceIn(store, phraseKey, old).catch((error: unknown) => mayKeepOld(reasonOf(error)))
-        : mayKeepOld(problem);
-      leftToDo.push(...lines.map((line) => reason`store ${catalog.nameOf(entry)}: ${line}`));
+        ? await this.#replaceIn(store, phraseKey, old).catch((error: unknown) => [
+            reason`${gapIn(store, phraseKey)}: ${reasonOf(error)}`,
+          ])
+        : [reason`the new phrase may not cover it, and an old one may still work: ${problem}`];
+      const name = catalog.nameOf(entry) || shortForm(formatStoreId(entry.row.id));
+      leftToDo.push(...lines.map((line) => reason`store ${name}: ${line}`));
     }
     return leftToDo;
   }
 
   async #replaceIn(root: Store, phraseKey: Uint8Array, old: OldPhrase | undefined): Promise<Reason[]> {
     const { clock, random } = this.#options;
-    // Below level 4, the level of tickets, a person cannot have a second recovery key.
-    if (!root.system.hasTickets())
-      return isCovered(root, phraseKey) ? [] : [reason`it keeps its phrase, if it has one: ${UPGRADE}`];
-
+    assertMigrated(root);
     root.gate.assert("device-write");
     // The old phrase signs if it can, because only its own key can step down. Otherwise this node signs.
     const isOldUsable = old !== undefined && isCovered(root, old.phraseKey);
     const actor = actorOf(root, isOldUsable ? old.phrase : undefined, clock);
     await addPhrase(root, { actor, phraseKey, random });
-    return await retirePhrases(root, { actor, phraseKey, random });
+    const newKeys = recoveryKeysFor(root, phraseKey);
+    const oldKeys = root.system
+      .recoveryKeysOf(root.author)
+      .filter((key) => !newKeys.some((each) => equalBytes(each, key)));
+    return await retireKeys(root, oldKeys, { actor, random });
   }
 }
 
+/** Says how a replacement that has failed leaves the store. */
+function gapIn(root: Store, phraseKey: Uint8Array): string {
+  if (!root.isOpen || isCovered(root, phraseKey)) return "it may keep an old phrase";
+  const hasOld = root.system.recoveryKeyOf(root.author) !== undefined;
+  return `the new phrase does not cover it${hasOld ? ", and the old one still works" : ""}`;
+}
+
 /**
- * Ends the recovery keys of this node's person, except those of `phraseKey`. `actor` is the key of the old phrase if
+ * Ends recovery keys of this node's person. `actor` is the key of the old phrase if
  * that was given, and otherwise this node's. Returns what is left to do.
  */
-async function retirePhrases(root: Store, { actor, phraseKey, random }: Adding): Promise<Reason[]> {
-  const { system, roster, author } = root;
-  const newKeys = recoveryKeysFor(root, phraseKey);
-  const oldKeys = system
-    .recoveryKeysOf(author)
-    .filter((key) => !newKeys.some((each) => equalBytes(each, key)));
-
+export async function retireKeys(
+  root: Store,
+  oldKeys: readonly PubKey[],
+  { actor, random }: Omit<Adding, "phraseKey">,
+): Promise<Reason[]> {
+  const { roster, author } = root;
   const leftToDo: Reason[] = [];
   for (const key of oldKeys) {
     const ending = { member: key, role: Role.UNSPECIFIED, nonce: random.bytes(NONCE_BYTES) };

@@ -8,32 +8,18 @@
  */
 import { assertEffect, type Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
-import { advice, equalBytes, reason, type PubKey, type Random } from "@lattice/model";
+import { equalBytes, type PubKey, type Random } from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
 import type { Actor } from "./actor.ts";
 import { boxTag, recoveryOf } from "./boxes.ts";
 import { recoveryAdmission } from "./enrolment.ts";
 import { newRecoveryKey } from "./phrase/phrase.ts";
 
-/** The advice for a store whose level is too low. */
-export const UPGRADE = reason`an admin must ${advice("upgrade", "upgrade the store")}`;
-
 export interface Adding {
   /** The key that admits the new recovery key. */
   readonly actor: Actor;
   readonly phraseKey: Uint8Array;
   readonly random: Random;
-}
-
-/**
- * From level 4 on, the level of tickets, any device can add a phrase. At level 3, only the first key of a person can,
- * and only one: release 0.3 would take any other recovery key for a device. Below level 3, a store has no people, and
- * so no phrases.
- */
-export function mayAddPhrase({ system, author }: Store): boolean {
-  if (system.hasTickets()) return true;
-  const isFirstKey = equalBytes(system.personOf(author), author);
-  return system.hasPeople() && isFirstKey && !system.recoveryKeyOf(author);
 }
 
 /** The recovery keys of this node's person, present or not, that belong to the phrase. */

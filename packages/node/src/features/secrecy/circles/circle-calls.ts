@@ -6,13 +6,13 @@ import type { RootCircles, SealedCircle } from "@lattice/keyring/circles";
 import { advice, coded, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { daemon } from "@lattice/proto";
+import { assertMigrated } from "../../membership/people/migration/assert-migrated.ts";
 import { teamName } from "../../../stores/store-name.ts";
 import type { CatchUpPorts } from "../../copies/custody/catch-up.ts";
 import type { Departures } from "../../membership/members/departures.ts";
 import { syncBeforeCut } from "../../membership/members/sync-before-cut.ts";
 import { mayBeNewer } from "../../membership/people/actor.ts";
 import { keysOfPhrase } from "../../membership/people/phrase/phrase.ts";
-import { UPGRADE } from "../../membership/people/phrases.ts";
 import type { Encryption } from "../encryption/encryption.ts";
 
 export { KeyDelivery } from "./key-delivery.ts";
@@ -86,14 +86,13 @@ export class CircleCalls {
 
     signal.throwIfAborted();
     departures.assertInside(root);
-    if (!root.system.hasTickets()) throw new LatticeError("failed-precondition", LEVEL_TOO_LOW);
+    assertMigrated(root);
     root.gate.assert("device-write");
     return circles;
   }
 }
 
 const NOT_ENCRYPTED = reason`circles need an encrypted team: ${advice("copy-encrypted", "make an encrypted copy")}`;
-const LEVEL_TOO_LOW = reason`circles need store level 4: ${UPGRADE}`;
 const STILL_LOCKED =
   "this phrase does not open all of your circles: try an earlier phrase, or wait until a device with their keys is online";
 

@@ -27,7 +27,6 @@ import { PhraseLoans, type PhraseLoansOptions } from "./phrase-loans.ts";
 export interface EncryptionOptions
   extends KeyDistributorOptions, LocksOptions, KeepersOptions, TeamFounderOptions, PhraseLoansOptions {
   readonly seed: Uint8Array | undefined;
-  readonly people: { readonly firstLevel: number };
 }
 
 /** How a newcomer has got in. */
@@ -86,10 +85,8 @@ export class Encryption {
     return (cipherOf(store) as RootCipher).disguise(name);
   }
 
-  /** Gives a new root its level and its first key. */
+  /** Gives a new root its first key. */
   async found(root: Store): Promise<void> {
-    const level = this.#options.people.firstLevel;
-    if (root.system.levelNow() < level) await root.raise({ level });
     await cipherOf(root)!.whenReady();
   }
 

@@ -1,7 +1,7 @@
 /** Asks the keepers what they hold of a root and all stores below it. */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, nextAbort, withTimeout } from "@lattice/model";
-import { peerDigest, type SyncSession } from "@lattice/sync";
+import { OUTDATED, peerDigest, type SyncSession } from "@lattice/sync";
 import { KEEPER_WAIT_MS, SYNC_ATTEMPTS_MAX } from "../../../limits.ts";
 import type { Custody } from "../../copies/custody/custody.ts";
 import type { Standing } from "../../copies/custody/standing.ts";
@@ -11,7 +11,9 @@ import type { SessionPorts } from "../../../sessions/session-ports.ts";
 
 export interface KeeperStatus extends NamedKeeper {
   readonly isOnline: boolean;
-  /** Undefined while it is offline. It covers all teams of the account. */
+  /** It answers, but syncs again only after its update. */
+  readonly isOutdated: boolean;
+  /** Undefined while it is offline. It covers all teams of the customer. */
   readonly quota:
     | { readonly usedBytes: number; readonly quotaBytes: number; readonly isFull: boolean }
     | undefined;
@@ -71,6 +73,7 @@ export async function keeperStatuses(
       identity,
       addresses,
       isOnline: contact !== undefined && isOnline(contact, standing),
+      isOutdated: connector.refusalCode(root, identity) === OUTDATED,
       quota,
       standing,
       lackedWriteCount,

@@ -31,7 +31,6 @@ import { teamName } from "../../../stores/store-name.ts";
 import { Rescue, type RescueOptions } from "../../copies/custody/rescue.ts";
 import { risksText, type Risk } from "../../copies/custody/risk.ts";
 import { RESTORED_KEEPER_ADVICE } from "../../history/recovery/restored-keeper-advice.ts";
-import type { Upgrades } from "../../health/upgrade/upgrade.ts";
 import { askKeeper, findKeeper, parseKeeperChoice, type KeeperChoice } from "./ask-keeper.ts";
 import { KeeperList, keeperOp, type NamedKeeper } from "../../../stores/keeper-list.ts";
 import { keeperStatuses, type KeeperStatus, type KeeperStatusPorts } from "./keeper-status.ts";
@@ -40,10 +39,7 @@ import { FormerKeepers, type FormerKeepersOptions } from "./former-keepers.ts";
 import { Quotas } from "./quotas.ts";
 import { Renewals, type RenewalsOptions } from "./renewals.ts";
 
-export type KeepersOptions = RescueOptions &
-  KeeperStatusPorts &
-  FormerKeepersOptions &
-  RenewalsOptions & { readonly upgrades: Upgrades };
+export type KeepersOptions = RescueOptions & KeeperStatusPorts & FormerKeepersOptions & RenewalsOptions;
 
 interface KeeperRemoval {
   readonly force?: boolean;
@@ -370,8 +366,7 @@ export class Keepers implements NodeFeature {
 
   /** Returns a warning if the keeper's software is too old for the root. */
   outdated(root: Store, identity: PubKey): Reason[] {
-    const known = this.#options.upgrades.levelOf(identity, root.system.levelNow());
-    if (known !== "waiting" && this.#options.connector.refusalCode(root, identity) !== OUTDATED) return [];
+    if (this.#options.connector.refusalCode(root, identity) !== OUTDATED) return [];
     const keeper = this.#options.membership.labelOf(root, identity);
     const text = `${keeper} runs an older Lattice, and lets no newcomer in or sync: its operator must update it`;
     return [coded("keeper-outdated", { keeper }, text)];

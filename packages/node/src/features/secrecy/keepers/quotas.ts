@@ -162,7 +162,7 @@ export class Quotas implements NodeFeature {
 }
 
 function outageIn({ isDiskFull, isSuspended }: sync.Quota): string | undefined {
-  if (isSuspended === true) return "the account is suspended";
+  if (isSuspended === true) return "the customer is suspended";
   return isDiskFull === true ? "its disk is full" : undefined;
 }
 

@@ -22,6 +22,8 @@ export interface TeamFounderOptions {
 export type FillTeam = (root: Store, create: (wanted: NewStore) => Promise<Entry>) => Promise<void>;
 
 export interface NewTeam extends Pick<NewStore, "name" | "type"> {
+  /** Default: true. No keeper takes a plain team. */
+  readonly isEncrypted?: boolean | undefined;
   readonly child?: Pick<NewStore, "name" | "type" | "windowMs">;
   /** For a copy, in place of the empty child. */
   readonly fill?: FillTeam | undefined;
@@ -40,11 +42,11 @@ export class TeamFounder {
   }
 
   /** Resolves with the root. If the first sync fails, it continues in the background. */
-  async create({ name, type, child, fill, keeper, onDrafted }: NewTeam): Promise<Entry> {
+  async create({ name, type, isEncrypted = true, child, fill, keeper, onDrafted }: NewTeam): Promise<Entry> {
     const { catalog, features, factory } = this.#options;
     if (keeper !== undefined) this.#keepers.check(keeper);
     const root = await factory.draft(async (create) => {
-      const made = (await create({ name, type, parent: undefined, isEncrypted: true })).store!;
+      const made = (await create({ name, type, parent: undefined, isEncrypted })).store!;
       await features.emit("onCreated", made);
       // A cut spares only the first writes of a team, and a copy makes many; see `spareFounding`.
       if (fill !== undefined && keeper !== undefined) await this.#keepers.propose(made, keeper);

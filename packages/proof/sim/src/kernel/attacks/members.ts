@@ -1,7 +1,7 @@
 /** What attackers sign to change the members. */
 import { agreementOps } from "@lattice/kernel/internal";
 import { bytesKey, equalBytes, SIGNATURE_BYTES, utf8 } from "@lattice/model";
-import { admission, enrolByInvite, systemStep, type Step } from "@lattice/node/internal/people";
+import { admission, systemStep, type Step } from "@lattice/node/internal/people";
 import type { weaver } from "@lattice/proto";
 import {
   DEVICES_MAX,
@@ -17,6 +17,7 @@ import { anyOf, type Turn } from "../cast.ts";
 import { adminsOf, ask, newcomerOf, newInvite, proofOf } from "../deeds/joining.ts";
 import { dataStep, plainPayload } from "../deeds/writing.ts";
 import type { Key } from "../key.ts";
+import { enrolment } from "../level-3.ts";
 import { attack, defect, endOf, forge, leak, payloadOf, steal, writeToChild, type Attack } from "./attack.ts";
 
 const NOTHING = new Uint8Array(0);
@@ -228,7 +229,7 @@ async function reuse(at: Attack): Promise<void> {
   const end = endOf({ ...at, key }, { steps: [], what, to: added.name });
   const offer = { person: cast.key(key.person).publicKey, role: root.system.highestRole(key.publicKey), end };
   const enrol = { ...offer, sealed: NOTHING, after: NOTHING, genesisId: root.history.genesis.intention.id };
-  await site.view(key.signer).ingest(enrolByInvite(key.signer, enrol, newcomerOf(random, added)));
+  await site.view(key.signer).ingest(enrolment(key.signer, enrol, newcomerOf(random, added)));
 }
 
 /** A removed device shows an admin a token from before its removal. */

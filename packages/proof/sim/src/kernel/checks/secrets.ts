@@ -2,7 +2,6 @@
 import { decodeOps } from "@lattice/kernel";
 import { HeldKeys, keyIdIn, offerIn } from "@lattice/keyring";
 import { bytesKey, equalBytes, utf8 } from "@lattice/model";
-import { expiredInvites } from "@lattice/node/internal/people";
 import { keyInviteId, KeyKind } from "@lattice/systemstore";
 import { Violation } from "../../violation.ts";
 import type { Cast } from "../cast.ts";
@@ -33,13 +32,8 @@ export function checkSecret(cast: Cast, site: Site, sealed: Uint8Array): void {
   if (isLetIn) return;
   if (keysOfAttackers(cast, site).get(id) === undefined)
     return cast.count("writes that attackers cannot open");
-  // At level 3, nodes withdraw such an invite if they may, and warn otherwise.
-  const warned = expiredInvites(root.system, cast.clock.now()).map(({ key }) => cast.key(key!));
-  if (inside.length > 0) {
-    if (inside.some((key) => warned.includes(key)))
-      return cast.count("writes that an expired invite opens, with a warning");
-    throw new Violation("expired invite", `${inside[0]!.name} has expired, and opens a later write`);
-  }
+  // At level 3, an expired invite gets the keys until it is closed, or an admin's node has migrated the store.
+  if (inside.length > 0) return cast.count("writes that an expired invite opens");
   throw new Violation("secret", `attackers open a write of ${device.name}, whose site has removed them all`);
 }
 

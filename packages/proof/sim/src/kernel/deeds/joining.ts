@@ -6,11 +6,9 @@ import {
   boxTag,
   closingSteps,
   dueInvites,
-  enrolByInvite,
   enrolByRecoveryKey,
   grantJoin,
   InviteRateLimiter,
-  inviteStep,
   keysOfPhrase,
   newPhrase,
   openBox,
@@ -40,6 +38,7 @@ import { anyOf, type Cast, type Turn } from "../cast.ts";
 import type { Write } from "../chronicle.ts";
 import type { Newcomer as Wanted } from "../kernel-plan.ts";
 import { isDevice, namesOf, newKey, type Key } from "../key.ts";
+import { enrolment, inviteStep, offerOf } from "../level-3.ts";
 import { refusal } from "../refusal.ts";
 import type { Site } from "../site.ts";
 
@@ -253,34 +252,36 @@ async function makeInvite({ cast }: Turn, user: Key, role?: Role): Promise<Key> 
   const key = newInvite(cast, { by: user.id, ...(isForDevice && { person }) });
   const expiresMs = cast.clock.now() + (isForDevice ? DEVICE_INVITE_MS : INVITE_DEFAULT_MS);
   cast.tell(user, `makes ${key.name} for ${isForDevice ? "a device" : roleName(role)}`);
-  const wanted = { secret: key.secret!, role: role ?? root.roster.roleOf(), expiresMs, isForDevice };
-  await ownActor(root).write([inviteStep(root, wanted)]);
+  const wanted = { role: role ?? root.roster.roleOf(), expiresMs, isForDevice };
+  await ownActor(root).write([inviteStep(root, key.signer, wanted)]);
   return key;
 }
 
 async function join(turn: Turn, invite: Key, { hasPhrase = false, closes }: Wanted): Promise<void> {
   const { cast, site, random } = turn;
-  const { genesisHash, system } = site.root;
+  const { system } = site.root;
   const named = newKey(`device${++cast.serial}`);
   const { publicKey } = named.signer;
   const phraseName = `phrase${cast.serial}`;
   const phraseKey = hasPhrase ? phraseOf(phraseName).keys.publicKey : undefined;
   const role = openRoleOf(cast, site, invite);
   const isSecond = cast.keys.some(({ by }) => by === invite.id);
-  const request = { proof: proofOf(invite, genesisHash, publicKey) };
-  const isIn = await ask(turn, { site, peer: named.signer, request }, async (offer) => {
-    const chain = enrolByInvite(invite.signer, offer, { ...newcomerOf(turn.random, named), phraseKey });
+  const root = site.view(named.signer);
+  const offer = offerOf(root, invite.publicKey, cast.clock.now());
+  if (offer !== undefined) {
+    const chain = enrolment(invite.signer, offer, { ...newcomerOf(turn.random, named), phraseKey });
     for (const { op } of chain.map((signed) => cast.chronicle.add(signed)))
       if (op?.oneofKind === "admit" && op.admit.box) addRecoveryKey(cast, phraseName, op.admit, invite.id);
     const home = random.chance(0.7) ? cast.sites.indexOf(site) : random.below(6);
     cast.add(named.name, { person: invite.person, by: invite.id, site: home });
-    return chain;
-  });
+    await root.ingest(chain);
+  }
+  const isIn = system.isMember(publicKey);
   cast.tell(named, `${isIn ? "joins" : "is refused"} with ${invite.name} at ${site.name}`);
   cast.count(
     isIn ? (isSecond ? "second uses of an invite at a member" : "enrolments") : "enrolments refused",
   );
-  if (isIn && system.isMember(publicKey)) assertNothingPlanted(cast, { site, invite, device: named });
+  if (isIn) assertNothingPlanted(cast, { site, invite, device: named });
   // Attackers can move an invite that they hold to another person, or mark it as used.
   if (invite.isHostile) return;
   if (role !== undefined && system.roleNow(publicKey) !== role)

@@ -29,7 +29,11 @@ export async function dropFiles({ team, person, store }: Step): Promise<void> {
   const damaged = team.damaged.get(person) ?? new Set();
   const isBegun = (item: Item): boolean => person.blobs.of(item.store.id).has(toHex(item.file!.hash));
   const begun = [...damaged].filter(isBegun);
-  await team.ask(person, `dropFiles ${store.path}`, (client) => client.store.dropFiles(about(store)));
+  await team.ask(person, `dropFiles ${store.path}`, async (client) => {
+    // A node that fetches all files refuses to drop them.
+    await client.store.setFileFetching({ ...about(store), fetch: "on-demand" });
+    return await client.store.dropFiles(about(store));
+  });
   // A node does not miss a file that it has given up.
   for (const item of begun) if (!isBegun(item)) damaged.delete(item);
 }

@@ -25,8 +25,8 @@ import { archiveFor, erase, prune } from "./pruning.ts";
 import { readBack } from "./read-back.ts";
 import { repair } from "./repairs.ts";
 import { handOver, readmit, revoke, setRole } from "./roles.ts";
-import { forgeRow, putOwnRow, upgradeTables } from "./rules.ts";
-import { about, picked, rootOf, type Step } from "../step.ts";
+import { forgeRow, putOwnRow } from "./rules.ts";
+import { about, picked, type Step } from "../step.ts";
 import type { Team } from "../team.ts";
 import { leakInvite, steal } from "./theft.ts";
 
@@ -61,13 +61,6 @@ const COMMANDS: Readonly<Record<CommandKind, (step: Step) => unknown>> = {
   destroy,
   revoke,
   readmit,
-  upgrade: ({ team }) =>
-    team.ask(team.owner, "upgrade", (client) =>
-      client.store.upgrade({ ...about(rootOf(team)), level: team.firstLevel }),
-    ),
-  upgradeToTickets: ({ team }) =>
-    team.ask(team.owner, "upgradeToTickets", (client) => client.store.upgrade(about(rootOf(team)))),
-  upgradeTables,
   putOwnRow,
   forgeRow,
   addDevice,

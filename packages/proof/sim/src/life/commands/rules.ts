@@ -1,6 +1,6 @@
-/** Tables with write rules, and the upgrade that they need. Rule 9: a row shows only writes of its author and of admins. */
+/** Tables with write rules. Rule 9: a row shows only writes of its author and of admins. */
 import { equalBytes, utf8 } from "@lattice/model";
-import { rows, rowsV1 } from "@lattice/rows";
+import { rowsV1 } from "@lattice/rows";
 import { authorsId } from "@lattice/rows/client";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../../violation.ts";
@@ -10,15 +10,6 @@ import { picked, rootOn, storeOn, type Step } from "../step.ts";
 import { isDone, type Team } from "../team.ts";
 import { isCounted, newCell } from "./data.ts";
 import { isClosedStore } from "./backups.ts";
-
-export async function upgradeTables({ team, store }: Step): Promise<void> {
-  const opened = storeOn(team.owner, store);
-  if (opened?.isOpen === true && opened.system.schemaNow() < rows.schema)
-    await team.ask(team.owner, `upgradeTables ${store.path}`, async () => {
-      await opened.raise({ schema: rows.schema });
-      return true;
-    });
-}
 
 export async function putOwnRow(step: Step): Promise<void> {
   const { team, person, store } = step;

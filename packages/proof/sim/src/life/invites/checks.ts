@@ -3,7 +3,6 @@ import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import { HeldKeys, offerIn, recipientOf, type RootCipher } from "@lattice/keyring";
 import { equalBytes, type PubKey } from "@lattice/model";
-import { HOUR_MS } from "@lattice/model/internal/time-units";
 import { closingsOf } from "@lattice/node/internal/people";
 import { DEVICES_MAX, inviteSeed, KeyKind, Role } from "@lattice/systemstore";
 import { Violation } from "../../violation.ts";
@@ -13,13 +12,10 @@ import { isDone, type Team } from "../team.ts";
 import { findingsOf } from "./cut-newcomers.ts";
 import { conditionIn, type KnownInvite } from "./known-invite.ts";
 
-/** Nodes warn of an expired invite of level 3 only after an hour, because an admin mostly withdraws it before. */
-const GRACE_MS = 2 * HOUR_MS;
-
 export async function assertOpensNothingNew({ team, person }: Step, known: KnownInvite): Promise<void> {
   const root = rootOn(team, person)!;
   const cipher = cipherOf(root) as RootCipher | undefined;
-  const condition = conditionIn(root, known, person.machine.clock!.now() - GRACE_MS);
+  const condition = conditionIn(root, known, person.machine.clock!.now());
   if (cipher === undefined || condition === "open" || !root.system.isMember(person.machine.key)) return;
   if (
     !isDone(await team.ask(person, "makes a key", () => Promise.resolve(cipher.whenReady()).then(() => true)))
@@ -32,12 +28,6 @@ export async function assertOpensNothingNew({ team, person }: Step, known: Known
     return other !== undefined && conditionIn(other, known, each.machine.clock!.now()) === condition;
   });
   if (key === undefined || !isKnownToAll || keysOpenedBy(root, known).get(key.id) === undefined) return;
-  if (
-    condition === "expired" &&
-    !root.system.hasTickets() &&
-    findingsOf(team, person).includes("expired invite")
-  )
-    return;
   throw new Violation(
     "dead invite",
     `the ${condition ?? "cut"} ${known.name} opens the next write of ${person.name}`,

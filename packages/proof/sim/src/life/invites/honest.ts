@@ -21,7 +21,7 @@ export async function invite({ team, person, pick }: Step): Promise<void> {
   const maker = wanted ? team.owner : person;
   const store = about(rootOf(team));
   const name = `invite${team.invites.length + 1}`;
-  const uses = rootOn(team, maker)?.system.hasTickets() === true ? wanted?.uses : undefined;
+  const uses = wanted?.uses;
   const reply = await team.ask(
     maker,
     `invite ${name} for ${wanted ? `${uses ?? 1} ${wanted.role}` : "a device"}`,
@@ -30,8 +30,8 @@ export async function invite({ team, person, pick }: Step): Promise<void> {
         ? client.store.invite({ ...store, role: wanted.role, ...(uses && { uses }) })
         : client.store.addDevice(store),
   );
-  const token = isDone(reply) ? decodeInviteToken(reply.token) : undefined;
-  if (!isDone(reply) || token?.isKey !== true) return;
+  if (!isDone(reply)) return;
+  const token = decodeInviteToken(reply.token);
   const known = { name, text: reply.token, token, signer: inviteSigner(token.secret) };
   team.invites.push({ ...known, deviceOf: wanted ? undefined : maker, users: [], forged: [] });
 }
@@ -83,7 +83,7 @@ async function drawPhrase(person: Person): Promise<void> {
 export async function replacePhrase({ team, person }: Step): Promise<void> {
   const { user, client, machine } = person;
   const root = rootOn(team, person);
-  if (client === undefined || root?.system.hasTickets() !== true || team.outsiders.has(person)) return;
+  if (client === undefined || root === undefined || team.outsiders.has(person)) return;
   const before = root.system.recoveryKeysOf(machine.key).map(toHex);
   const { phrase } = await client.node.newPhrase({});
   const oldPhrase = user.phrase;

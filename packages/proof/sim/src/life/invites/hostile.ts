@@ -13,7 +13,6 @@ import {
 import {
   admission,
   chainEndOf,
-  enrolByInvite,
   enrolByTicket,
   grantJoin,
   InviteRateLimiter,
@@ -116,15 +115,12 @@ export async function abuseInvite(step: Step): Promise<void> {
     `meets a holder of the ${condition} ${known.name}, which ${name}${end === early ? ", dated back" : ""}`,
   );
   team.trace.count("abused invites");
-  team.trace.count(`abused ${condition} ${known.token.uses === undefined ? "older invites" : "tickets"}`);
-  if (known.token.uses === undefined && root.system.hasTickets())
-    team.trace.count("abused invites from before the upgrade");
+  team.trace.count(`abused ${condition} tickets`);
   await assertOpensNothingNew(step, known);
   await askWithPart(abuse, person.machine.clock!);
   const chain = await ABUSES[name]!(abuse);
   await team.ask(person, "takes that", () => root.ingest(chain));
-  if (known.token.uses !== undefined && random.chance(0.2))
-    await team.ask(person, "makes it a ticket of its own", () => makeOwnTicket(abuse));
+  if (random.chance(0.2)) await team.ask(person, "makes it a ticket of its own", () => makeOwnTicket(abuse));
   if (pick % 3 === 0) await expel(step, known);
 }
 
@@ -179,9 +175,7 @@ async function expel({ team }: Step, known: KnownInvite): Promise<void> {
 function enrolment(abuse: Abuse): Promise<Offered[]> {
   const { known, offer, random } = abuse;
   const newcomer = { signer: newKey(abuse), random, name: "", personName: "", phraseKey: undefined };
-  return Promise.resolve(
-    (known.token.uses === undefined ? enrolByInvite : enrolByTicket)(known.signer, offer, newcomer),
-  );
+  return Promise.resolve(enrolByTicket(known.signer, offer, newcomer));
 }
 
 function chainOf({ root, known, offer }: Abuse, steps: Parameters<typeof signChain>[1]): Offered[] {

@@ -12,6 +12,7 @@ import { inApps, withKeeper, type Operations } from "./operation.ts";
 
 export const ON_ACCOUNTS: Operations = {
   followWarnings: {
+    appliesTo: ({ isHeedless }) => !isHeedless,
     run: (scene) => look(scene.town, scene.device, remediesForWarnings(scene)),
   },
   saveAccount: {

@@ -1,5 +1,6 @@
 /** The operations on whole teams and their keepers. */
 import { idText, toHex } from "@lattice/model";
+import { runJob } from "../../year/events/jobs.ts";
 import { newClub } from "../../year/events/teams.ts";
 import { noteUnreal, type Scene } from "../scene.ts";
 import { withKeeper, type Operations, type Proof } from "./operation.ts";
@@ -11,6 +12,10 @@ export const ON_TEAMS: Operations = {
       const made = await attempt((edge) => edge.create(name, town.token()));
       if (made !== undefined) newClub(town, { id: made.result, name, owner: person });
     },
+  },
+  runJob: {
+    appliesTo: ({ isHeedless, person }) => isHeedless && person !== "reader",
+    run: ({ town, club, device, other }) => runJob(town, { club, device, witness: other.devices[0]! }),
   },
   copy: {
     needs: "reader",

@@ -58,7 +58,13 @@ export function appEdge(node: Node, options: AppOptions): Edge {
   };
   const find = async (id: string): Promise<OpenTeam | undefined> => {
     if (teams.has(id) && !(await isUsable(teams.get(id)!))) await shut(id);
-    return teams.get(id) ?? (await app.resume({ store: id }).then((team) => team && keep(team)));
+    if (teams.has(id)) return teams.get(id);
+    const team = await app.resume({ store: id }).catch((error: unknown) => {
+      // An app cannot show a team that is still on its way to this device.
+      if (LatticeError.from(error).details["cause"] === "arriving") return undefined;
+      throw error;
+    });
+    return team && (await keep(team));
   };
   const open = async (id: string): Promise<OpenTeam> =>
     (await find(id)) ?? Promise.reject(new LatticeError("not-found", "the app does not show the team"));
@@ -109,9 +115,10 @@ export function appEdge(node: Node, options: AppOptions): Edge {
         for (const each of await team.invites())
           if (each.state === "open" && !each.isForDevice) await team.uninvite(each);
       }),
-    setRole: (id, { member, role, ...choices }) => change(id, (team) => team.setRole(member, role, choices)),
-    remove: (id, { member, ...choices }) => change(id, (team) => team.remove(member, choices)),
-    handOver: (id, { member, ...choices }) => change(id, (team) => team.handOver(member, choices)),
+    setRole: (id, { member, role, phrase }) => change(id, (team) => team.setRole(member, role, { phrase })),
+    remove: (id, { member, phrase, force = false }) =>
+      change(id, (team) => team.remove(member, { phrase, force })),
+    handOver: (id, { member, phrase }) => change(id, (team) => team.handOver(member, { phrase })),
     readmit: async (id, member) => await (await open(id)).readmit(member),
     keepWrites: async (id, member) => await (await open(id)).keepWrites(member),
     prune: async (id, { from, force }) => await (await open(id)).tablesStore.prune({ from, force }),
@@ -134,16 +141,17 @@ export function appEdge(node: Node, options: AppOptions): Edge {
     },
     showPhrase: account.showPhrase,
     confirmPhrase: account.confirmPhrase,
-    saveAccount: ({ token, ...choices }) => account.save({ ...choices, token: token || undefined }),
+    saveAccount: ({ token, phrase, force }) => account.save({ phrase, force, token: token || undefined }),
     linkDevice: () => account.link(),
     awaitLink: (link) => account.linked(link),
     joinAccount: async (link, choices) => (await app.joinAccount(link, choices)).problems ?? [],
-    newPhrase: account.newPhrase,
+    newPhrase: ({ force }) => account.newPhrase({ force }),
     recover: app.recover,
     removeDevice: ({ device: lost, sinceMs: since, ...choices }) =>
       account.removeDevice(lost, { since, ...choices }),
     deleteAccount: account.delete,
-    signOut: async (id, choices) => await (hasAccounts ? account : await open(id)).signOut(choices),
+    signOut: async (id, { phrase, force = false }) =>
+      await (hasAccounts ? account : await open(id)).signOut({ phrase, force }),
     async insert(id, { table: name, text, hasFile }) {
       const { tables, upload } = await open(id);
       const scan = hasFile ? await upload(new Blob([text])) : undefined;

@@ -1,9 +1,6 @@
 /** How an app shows unread rows, and how its bot asks for changes. */
-import { defineApp, table, type Changes, type Fields, type Table } from "@lattice/app";
-import { inMemory } from "@lattice/app/memory";
+import type { Changes, Fields, Table } from "@lattice/app";
 import type { ShownNews } from "./edge.ts";
-
-let loading: Promise<void> | undefined;
 
 /** Each row has a text of its own, and so is a group of its own. */
 export async function withUnread<Own extends Fields>(
@@ -34,14 +31,4 @@ export async function changesOf<Own extends Fields>(
   const pages: Changes<Own>[] = [];
   for await (const page of rows.changes({ since })) pages.push(page);
   return pages;
-}
-
-/** An app loads this code at its first use. That takes real time, which would change the order of a simulation's events. */
-export function loadNewsCode(): Promise<void> {
-  return (loading ??= (async () => {
-    await using team = await inMemory(defineApp({ tables: { notes: table({}) }, account: {} }), "ann");
-    const { notes } = team.members[0].tables;
-    await notes.unread().ready();
-    await changesOf(notes, undefined);
-  })());
 }

@@ -34,9 +34,7 @@ export function commandEdge(node: Node): Edge {
       throw new LatticeError("unavailable", reason`some teams still have the device: ${reply.failures[0]}`);
     return problemsIn(reply);
   };
-  const dataOf = (team: string): string =>
-    idText((node.dataChildOf(node.resolve(team)) ?? node.resolve(team)).row.id);
-  const rowsOf = (team: string) => methodsOfStore(client, { store: dataOf(team), service: RowsClient });
+  const rowsOf = (team: string) => methodsOfStore(client, { store: team, service: RowsClient });
   return {
     ofCommand: {
       createPerson: (phrase) => call("createPerson", { phrase, force: true }),
@@ -75,7 +73,7 @@ export function commandEdge(node: Node): Edge {
     handOver: (store, change) => call("handOver", { store, ...change }),
     readmit: (store, member) => call("readmit", { store, member }),
     keepWrites: (store, member) => call("keepWrites", { store, member }),
-    prune: (team, { from, force = false }) => client.store.prune({ store: dataOf(team), from, force }),
+    prune: (team, { from, force = false }) => client.store.prune({ store: team, from, force }),
     leave: (team, choices) => call("leaveTeam", { team, ...choices }),
     leaveStore: (store, { asPerson, ...choices }) =>
       call(asPerson ? "leaveAsPerson" : "leave", { store, ...choices }),
@@ -106,7 +104,7 @@ export function commandEdge(node: Node): Edge {
     async insert(store, { table, text, hasFile }) {
       const { person } = (await client.store.listPeers({ store })).peers.find(({ self }) => self)!;
       const id = table === "costs" ? authorsId(toHex(person!.id), text) : text;
-      const scan = hasFile && (await uploadFile(client, { store: dataOf(store), content: [utf8(text)] }));
+      const scan = hasFile && (await uploadFile(client, { store, content: [utf8(text)] }));
       const files = scan ? [{ ...scan, field: "scan" }] : [];
       await rowsOf(store).insert({
         table: STORED[table],
@@ -126,7 +124,7 @@ export function commandEdge(node: Node): Edge {
         return undefined;
       const [row] = (await rowsOf(team).list({ table: STORED[table], ...throughColumns(id) })).rows;
       if (row === undefined || !hasFile) return row && (JSON.parse(row.fields) as { text: string }).text;
-      const parts = await allOf(downloadFile(client, { store: dataOf(team), file: row.files[0]! }));
+      const parts = await allOf(downloadFile(client, { store: team, file: row.files[0]! }));
       return new TextDecoder().decode(concatBytes(...parts));
     },
     async isKept(store) {

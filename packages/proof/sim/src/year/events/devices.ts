@@ -38,7 +38,7 @@ export async function loseDevice(turn: Turn): Promise<void> {
   const human = withAccount(turn);
   const lost = random.pick(human.devices);
   const sinceMs =
-    random.chance(0.4) || lost.outranksPaper
+    random.chance(0.4) || lost.outranksPaper || town.isHeedless
       ? 0
       : Math.floor(town.world.wallMs - random.pick([1_000, DAY_MS, 365 * DAY_MS]));
   if (!town.usesKeepers) await awaitSecondCopy(turn, lost);
@@ -46,7 +46,9 @@ export async function loseDevice(turn: Turn): Promise<void> {
   if (!town.usesKeepers) await replace(turn, human);
   const device = human.devices.at(-1) ?? (await recover(turn, human));
   if (device === undefined) return;
-  const keep = human.devices.map(({ name }) => name).filter((name) => name !== device.name);
+  const keep = town.isHeedless
+    ? []
+    : human.devices.map(({ name }) => name).filter((name) => name !== device.name);
   await town.goOnline(device);
   const what = `removeDevice ${lost.name}${sinceMs > 0 ? ` since ${Math.round(town.world.wallMs - sinceMs)} ms ago` : ""}`;
   const done = await pursue({
@@ -58,6 +60,7 @@ export async function loseDevice(turn: Turn): Promise<void> {
     attempt: (edge, choices) => edge.removeDevice({ ...choices, device: lost.name, sinceMs, keep }),
   });
   if (done === undefined) return;
+  if (town.isHeedless) await assertOthersStay(town, human);
   if (sinceMs > 0) town.world.trace.count("cuts with a time");
   if (done.result.some(({ code }) => code === "would-cut"))
     for (const club of town.clubs)
@@ -80,6 +83,17 @@ export async function loseDevice(turn: Turn): Promise<void> {
   }
   await town.visit(device, () => look(town, device));
   await town.visit(device, () => assertNothingLost(town, device));
+}
+
+/** Without the option `keep`, a removal also takes the devices that the lost one has linked, and cuts their unsent rows. */
+async function assertOthersStay(town: Town, human: Human): Promise<void> {
+  for (const device of human.devices) {
+    const { problems } = await town.visit(device, (edge) => edge.account());
+    if (!problems.some(({ code }) => code === "device-removed")) continue;
+    for (const row of town.clubs.flatMap(({ rows }) => rows))
+      row.isOvertaken ||= row.device.human === human && !row.isConfirmed;
+    throw new YearViolation("evicted", `${device.name} was removed with another device`, { device });
+  }
 }
 
 async function awaitSecondCopy(turn: Turn, device: Device): Promise<void> {

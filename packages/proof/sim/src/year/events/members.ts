@@ -1,5 +1,6 @@
 /** People change who is in a team. They do so on whatever device is at hand, whether or not it has synced. */
 import type { Role } from "@lattice/app";
+import { watchRoles } from "../../laws/losses.ts";
 import { FORCE, look, pursue } from "../advice.ts";
 import type { Choices, Edge } from "../edges/edge.ts";
 import { giveUp, membersOf, rankOf, type Club, type Departure, type Device, type Human } from "../model.ts";
@@ -46,7 +47,7 @@ export async function remove(turn: Turn): Promise<void> {
   const { key } = await shownAs(turn, { club, admin, member });
   await unaware(turn, { club, admin, member }, `remove ${member.name}`, async (edge, choices) => {
     const warnings = await edge.remove(club.id, { ...choices, member: member.name });
-    part(club, member, { key, wasRemoved: true });
+    part(turn, { club, human: member }, { key, wasRemoved: true });
     return warnings;
   });
   if (turn.random.chance(0.5)) await comeBack(turn, club);
@@ -90,13 +91,15 @@ export async function depart(turn: Turn, club: Club, device: Device): Promise<vo
   await town.goOnline(device);
   await look(town, device);
   if (random.chance(0.2)) town.goOffline(device);
+  const markOvertakenRows = watchRoles(town, club);
   const done = await pursue({
     ...at,
     what: "leave",
     attempt: (edge, choices) => edge.leave(club.id, choices),
     remedies: { ...FORCE, "name-owner": () => nameOwner },
   });
-  part(club, device.human, { key: device.key, wasRemoved: false });
+  part(turn, { club, human: device.human }, { key: device.key, wasRemoved: false });
+  await markOvertakenRows(device);
   const hasKeysLeft = done!.result.some(({ code }) => code === "keys-remain");
   await town.visit(device, () => look(town, device));
   const [admin] = membersOf(club, "owner");
@@ -156,7 +159,9 @@ async function unaware(
   if (hasNewcomer) await join(turn, club, { uses: 2 });
   if (member && random.chance(0.7)) await write(turn, club, member);
   if (random.chance(0.3)) town.goOffline(device);
+  const markOvertakenRows = watchRoles(town, club);
   await pursue({ town, device, club, what, attempt, remedies: FORCE });
+  await markOvertakenRows(device);
   await town.visit(device, () => look(town, device));
   await town.close(device);
 }
@@ -182,12 +187,16 @@ function heirOf(club: Club): Human | undefined {
     .find(({ uses }) => uses !== "plain app");
 }
 
-function part(club: Club, human: Human, how: Pick<Departure, "key" | "wasRemoved">): void {
+function part(
+  { town }: Turn,
+  { club, human }: { club: Club; human: Human },
+  how: Pick<Departure, "key" | "wasRemoved">,
+): void {
   const departure = {
     ...how,
     role: club.roles.get(human)!,
   };
   club.roles.delete(human);
   club.former.set(human, departure);
-  giveUp(club, (row) => row.device.human === human && !row.isConfirmed);
+  if (!town.isHeedless) giveUp(club, (row) => row.device.human === human && !row.isConfirmed);
 }

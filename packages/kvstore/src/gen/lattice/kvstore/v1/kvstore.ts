@@ -147,7 +147,7 @@ export interface Write {
      */
     file?: File;
     /**
-     * From a Comparison. The batch fails with `conflict` if the key has changed since. Releases before 0.6 ignore this.
+     * From a Comparison. The batch fails with `conflict` if the key has changed since.
      *
      * @generated from protobuf field: optional string if_version = 5
      */
@@ -770,7 +770,7 @@ export interface WatchRequest {
      */
     resume: Uint8Array;
     /**
-     * Asks for KIND_BATCH instead of KIND_PUT and KIND_DELETE, which is faster. An older node ignores it.
+     * Asks for KIND_BATCH instead of KIND_PUT and KIND_DELETE, which is faster.
      *
      * @generated from protobuf field: bool batched = 4
      */

@@ -8,17 +8,7 @@
  * renews its requests, because a keeper holds only two guests for each person, and prefers the one renewed last.
  */
 import type { Store } from "@lattice/kernel";
-import {
-  bytesKey,
-  coded,
-  equalBytes,
-  LatticeError,
-  reasonOf,
-  toHex,
-  type PubKey,
-  type Reason,
-} from "@lattice/model";
-import { TICKET_LEVEL } from "@lattice/systemstore";
+import { bytesKey, equalBytes, reasonOf, toHex, type PubKey, type Reason } from "@lattice/model";
 import { GUEST_RENEWAL_MS, KEEPERS_MAX } from "../../../../limits.ts";
 import { keeperKey } from "../../../../stores/inventory.ts";
 import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
@@ -139,7 +129,6 @@ export class AccountKeepers {
   async #request(root: Store, host: Host, signal: AbortSignal): Promise<void> {
     const { ports, encryption } = this.#own;
     const { identity } = host.keeper;
-    this.#assertSupportsAccounts(host);
 
     // This token grants nothing, and only says where the keeper is.
     const choice = { token: addressOf(host.keeper), host: host.team.genesisHash, signal };
@@ -155,17 +144,6 @@ export class AccountKeepers {
     await ports.inventory.putSetting(requestTimeSetting(root, host), String(Math.floor(ports.clock.now())));
     // The request has only asked for a place. `tell` sends the writes, and if it fails, ordinary sync continues that.
     await encryption.keepers.tell(root);
-  }
-
-  #assertSupportsAccounts({ team, keeper: { identity } }: Host): void {
-    const { upgrades, membership } = this.#own.ports;
-    // Accounts need protocol level 4, which brought tickets. "waiting" says that the keeper's software is known to be
-    // below it. A keeper whose level is unknown is asked anyway.
-    const isOutdated = upgrades.levelOf(identity, TICKET_LEVEL) === "waiting";
-    if (!isOutdated) return;
-    const keeper = membership.labelOf(team, identity);
-    const text = `${keeper} runs an older Lattice: its operator must update it`;
-    throw new LatticeError("failed-precondition", coded("keeper-outdated", { keeper }, text));
   }
 
   /** Whether the account already names this keeper, with the first address that the team has for it. */

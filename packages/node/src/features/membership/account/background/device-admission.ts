@@ -14,6 +14,7 @@ import type { RootCipher } from "@lattice/keyring";
 import { equalBytes, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, signStandingConsent, verifyStandingConsent } from "@lattice/systemstore";
+import { isMigrated } from "../../people/migration/assert-migrated.ts";
 import { mayWriteUnasked } from "../../../secrecy/encryption/key-distributor.ts";
 import { isUnconfirmed } from "../../people/grants.ts";
 import { consentIn } from "../account-notes.ts";
@@ -81,8 +82,8 @@ function nextAdmission(
  */
 function dueDevices(own: OwnAccount, team: Store): PubKey[] {
   const { self } = own.ports;
-  // A team below level 4 has no tickets, and admits further devices only with the phrase.
-  if (!team.system.hasTickets()) return [];
+  // A team that is not migrated yet admits further devices only with the phrase.
+  if (!isMigrated(team)) return [];
   // The note with which this node has listed the team names the devices that the account had then.
   const devicesAtEntry = own
     .listed(team)!

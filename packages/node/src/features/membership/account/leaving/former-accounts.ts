@@ -71,7 +71,7 @@ export async function enterFormerAccounts(
   const phraseKeys = formerPhraseKeys(own);
   const tried = phraseKeys.slice(0, FORMER_ACCOUNTS_MAX);
   const outcomes = await Promise.all(
-    tried.map((key) => enter(own, key, { phrases, signal: request.signal })),
+    tried.map((key) => enterFormerAccount(own, key, { phrases, signal: request.signal })),
   );
   const roots = outcomes.flatMap((each) => (each.kind === "entered" ? each.root : []));
   const unmoved = roots.flatMap((root) => unmovedTeams(own, root));
@@ -115,7 +115,8 @@ function formerPhraseKeys(own: OwnAccount): Uint8Array[] {
   return [...distinct.values()].filter((key) => !isPhraseKeyOf(own.rootOrThrow(), key));
 }
 
-async function enter(
+/** Fetches the former account of a phrase key, unless this device has it. The caller removes the copy again. */
+export async function enterFormerAccount(
   own: OwnAccount,
   phraseKey: Uint8Array,
   { phrases, signal }: Entering,

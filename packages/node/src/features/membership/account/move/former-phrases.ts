@@ -10,6 +10,7 @@ import type { Store } from "@lattice/kernel";
 import { open, seal, type KeyPair } from "@lattice/keyring/hpke";
 import { equalBytes, SEED_BYTES, utf8, type PubKey, type Random } from "@lattice/model";
 import type { account } from "@lattice/proto";
+import { KeyKind } from "@lattice/systemstore";
 import { FORMER_ACCOUNTS_MAX } from "../../../../limits.ts";
 import { includesBytes } from "../../members/key-checks.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
@@ -100,7 +101,9 @@ export function lostRecoveryKeys(notes: Notes, root: Store): PubKey[] {
  * first. Other devices have added them: either in a move that this one has not made yet, or as thieves.
  */
 export function newerRecoveryKeys(notes: Notes, root: Store): PubKey[] {
-  const oldestFirst = root.system.recoveryKeysOf(root.author);
+  const { system, author } = root;
+  // A key that has ended counts here, because the device that has replaced its phrase may have ended it.
+  const oldestFirst = system.keysOf(author).filter((key) => system.kindOf(key) === KeyKind.RECOVERY);
   // A single key cannot come after another, so the usual case needs no search.
   const hasSeveral = oldestFirst.length > 1;
   if (!hasSeveral || notes.phraseKey === undefined) return [];
@@ -110,7 +113,8 @@ export function newerRecoveryKeys(notes: Notes, root: Store): PubKey[] {
   const start = oldestFirst.findIndex((key) => includesBytes(known, key));
   // No phrase of the account is in this root, so no key is newer. Another finding reports that.
   if (start < 0) return [];
-  return oldestFirst.slice(start).filter((key) => !includesBytes(known, key));
+  const later = oldestFirst.slice(start).filter((key) => !includesBytes(known, key));
+  return system.recoveryKeysOf(author).filter((key) => includesBytes(later, key));
 }
 
 export function formerRecoveryKeys({ formerPhrases }: Notes, root: Store): PubKey[] {

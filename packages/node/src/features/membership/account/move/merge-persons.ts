@@ -9,6 +9,7 @@
 import type { Store } from "@lattice/kernel";
 import { coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import { mayAdminister, Role } from "@lattice/systemstore";
+import { isMigrated } from "../../people/migration/assert-migrated.ts";
 import { teamName } from "../../../../stores/store-name.ts";
 import { RevocationPlan } from "../../members/revocation-plan.ts";
 import { grantRole, isOwnPerson, stepDownAs } from "../../members/role-steps.ts";
@@ -42,9 +43,9 @@ export function actorsOf(root: Store, phrase: string, { clock }: AccountPorts): 
 /** Whether `mergePersons` would leave this device in the target. */
 export function mayMerge(root: Store, { source, target }: Merge): boolean {
   const { system, roster, author, gate } = root;
-  // A merge needs level 4, which `hasTickets` tests. `gate.check` returns a block if the action is refused.
+  // `gate.check` returns a block if the action is refused.
   // "device-write" is a write about this node's own person, which even a reader may make.
-  const mayWrite = system.hasTickets() && !gate.check("device-write");
+  const mayWrite = isMigrated(root) && !gate.check("device-write");
   if (!mayWrite || !isOwnPerson(root, source.key) || !roster.mayRevoke(source.key, author)) return false;
   // A device whose role was ever lowered has revocations. They would end its new grant too, and only an admin lifts
   // them.

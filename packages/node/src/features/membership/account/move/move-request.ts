@@ -1,4 +1,4 @@
-import type { Reason } from "@lattice/model";
+import type { Hash, Reason } from "@lattice/model";
 
 /** What a user gives to move a device, with its teams and private tables, from its present account into another one. */
 export interface MoveRequest {
@@ -17,9 +17,17 @@ export interface MoveRequest {
   readonly signal: AbortSignal;
 }
 
-export interface MoveOrRenewal extends MoveRequest {
+export interface RenewalRequest extends Pick<MoveRequest, "force" | "signal"> {
+  /** The words of the phrase that is to end. Without them, it stays wherever it outranks this device. */
+  readonly oldPhrase?: string | undefined;
+}
+
+export interface MoveOrRenewal extends Omit<MoveRequest, "phrase"> {
+  /** An implicit account follows a link without the phrase of the new account. `linked` then names that account. */
+  readonly phrase?: string | undefined;
+  readonly linked?: Hash;
   /**
-   * The user has lost the old phrase, and moves only to get a new one. So this device has just generated `phrase`, and
+   * The user moves only to get a new phrase. So this device has just generated `phrase`, and
    * keeps it until the user has saved it.
    */
   readonly isRenewal?: boolean;

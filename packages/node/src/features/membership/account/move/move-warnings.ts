@@ -4,7 +4,7 @@ import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@la
 import { teamName } from "../../../../stores/store-name.ts";
 import { passkeyBoxes } from "../../passkeys/stored-boxes.ts";
 import type { OwnAccount } from "../own-account.ts";
-import { usableRecoveryKeys } from "./former-phrases.ts";
+import { formerRecoveryKeys, usableRecoveryKeys } from "./former-phrases.ts";
 import { deviceNameIn } from "./move-findings.ts";
 
 export const MOVE_EACH_DEVICE: Reason = reason`to move each one that you still have, ${advice("link-device", "make a link")} here, and ${advice("bring-teams", "bring its teams along")} when it joins`;
@@ -50,10 +50,15 @@ function devicesLeftBehind(own: OwnAccount, former: Store): Reason[] {
  * Names the teams in which the new phrase cannot remove this device, not even through a *former phrase*: one of an
  * earlier account, whose words the new account keeps.
  */
-function phraseAddedLate(own: OwnAccount): Reason[] {
+export function phraseAddedLate(own: OwnAccount): Reason[] {
   const isLate = (root: Store): boolean =>
     !usableRecoveryKeys(own.notes, root).some((key) => root.roster.mayRevoke(key, root.author));
-  const teams = own.teams().filter(isLate).map(teamName).join(", ");
-  const text = `in ${teams}, the old phrase still works, and the new one can remove only the devices that you add from now on`;
-  return teams ? [coded("phrase-added-late", { teams }, text)] : [];
+  const hasOldPhrase = (root: Store): boolean =>
+    formerRecoveryKeys(own.notes, root).some((key) => root.roster.can(key, "read"));
+  return [...Map.groupBy(own.teams().filter(isLate), hasOldPhrase)].map(([isOldValid, roots]) => {
+    const teams = roots.map(teamName).join(", ");
+    const subject = isOldValid ? "the old phrase still works, and the new one" : "the new phrase";
+    const text = `in ${teams}, ${subject} can remove only the devices that you add from now on`;
+    return coded("phrase-added-late", { teams }, text);
+  });
 }

@@ -18,7 +18,7 @@ import { accountHexIn, setAccountHex, setUnsavedPhrase } from "../account-settin
 import type { AccountTasks } from "../background/account-tasks.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { openFormerPhrase, sealFormerPhrase } from "./former-phrases.ts";
-import type { MoveOrRenewal, MoveRequest } from "./move-request.ts";
+import type { MoveOrRenewal } from "./move-request.ts";
 import { pendingMove, setPendingMove, type PendingMove } from "./pending-move.ts";
 
 type Stage =
@@ -49,7 +49,7 @@ export class Move {
       // This also loads what `#finish` needs, so a page that cannot load it has changed nothing.
       const { prepareMove } = await loadRareSteps();
       const own = this.#own;
-      const newAccountHex = toHex(own.genesisOf(request.phrase).hash);
+      const newAccountHex = toHex(request.linked ?? own.genesisOf(request.phrase!).hash);
       // An unused account has nothing to take along, so `enter` simply replaces it. If the settings name the new
       // account already, this call repeats a move, and only finishes it.
       const mustSwitch = !own.isUnused && accountHexIn(own.ports.inventory) !== newAccountHex;
@@ -75,13 +75,16 @@ export class Move {
     const unsavedPhrase = this.#own.phrase.unsaved;
     const { inventory, people, random } = ports;
     const { phrase, oldPhrase = unsavedPhrase, isRenewal } = request;
-    const newPhraseKey = keysOfPhrase(phrase).publicKey;
+    const newPhraseKey = phrase === undefined ? undefined : keysOfPhrase(phrase).publicKey;
 
     await setPendingMove(inventory, {
       accountHex: accountHexIn(inventory),
       phraseKey: people.newcomer.phraseKey,
       unsavedPhrase,
-      sealedPhrase: oldPhrase === undefined ? undefined : sealFormerPhrase(oldPhrase, newPhraseKey, random),
+      sealedPhrase:
+        oldPhrase === undefined
+          ? undefined
+          : newPhraseKey && sealFormerPhrase(oldPhrase, newPhraseKey, random),
     });
     await setAccountHex(inventory, newAccountHex);
     // A user who has typed the new phrase has it elsewhere. In a renewal, this device has the only copy so far.
@@ -90,7 +93,7 @@ export class Move {
   }
 
   /** Transfers what the old account has, and ends the move. Returns warnings. */
-  async #finish({ phrase, force, signal }: MoveRequest): Promise<Reason[]> {
+  async #finish({ phrase, force, signal }: MoveOrRenewal): Promise<Reason[]> {
     const { transferAccount } = await loadRareSteps();
     const own = this.#own;
     const { inventory, people } = own.ports;
@@ -102,7 +105,9 @@ export class Move {
     own.activeRootOrThrow();
     // The transfer gives the node's phrase key to the teams, so that must be the new one. A crash in `#begin` can leave
     // the old one, and `goBack` does not undo such a move if the device was a member of the new account already.
-    await people.usePhrase(keysOfPhrase(phrase).publicKey);
+    const phraseKey = phrase === undefined ? own.notes.phraseKey : keysOfPhrase(phrase).publicKey;
+    if (phraseKey === undefined) throw new LatticeError("unavailable", "it lacks the keys of that account");
+    await people.usePhrase(phraseKey);
 
     // An old account that is there but not open has yet to be transferred, so the move must not end. If it is gone, an
     // earlier attempt has transferred and deleted it. `former` is this entry's store, read earlier for no special
@@ -153,7 +158,8 @@ function stageOf(own: OwnAccount, move: PendingMove): Stage {
 }
 
 /** Undefined if the move began without the old phrase. */
-function oldPhraseOf({ phraseKey, sealedPhrase }: PendingMove, newPhrase: string): string | undefined {
-  if (phraseKey === undefined || sealedPhrase === undefined) return undefined;
+function oldPhraseOf(move: PendingMove, newPhrase: string | undefined): string | undefined {
+  const { phraseKey, sealedPhrase, unsavedPhrase } = move;
+  if (phraseKey === undefined || sealedPhrase === undefined || newPhrase === undefined) return unsavedPhrase;
   return openFormerPhrase({ phraseKey, sealed: sealedPhrase }, keysOfPhrase(newPhrase));
 }

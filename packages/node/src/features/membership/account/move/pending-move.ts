@@ -31,12 +31,12 @@ export interface PendingMove {
 type StoredMove = Record<"account" | "phraseKey" | "unsavedPhrase" | "sealed", string>;
 
 export function pendingMove(inventory: Inventory): PendingMove | undefined {
-  const text = inventory.setting(SETTING);
+  const text = inventory.secret(SETTING);
   return text ? decodeMove(JSON.parse(text) as StoredMove) : undefined;
 }
 
 export function setPendingMove(inventory: Inventory, move: PendingMove | undefined): Promise<void> {
-  return inventory.putSetting(SETTING, move ? JSON.stringify(encodeMove(move)) : "");
+  return inventory.putSecret(SETTING, move ? JSON.stringify(encodeMove(move)) : "");
 }
 
 function decodeMove({ account, phraseKey, unsavedPhrase, sealed }: StoredMove): PendingMove {

@@ -11,7 +11,7 @@ import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { isCovered } from "../../people/phrases.ts";
 import { isPhraseKeyOf } from "../account-genesis.ts";
 import type { AccountTasks } from "../background/account-tasks.ts";
-import type { OwnAccount } from "../own-account.ts";
+import { FOUNDING_KEY_COUNT, type OwnAccount } from "../own-account.ts";
 import { wrongPhrase } from "../phrase-errors.ts";
 import { missingTeams } from "../teams/team-copies.ts";
 import { seniorPhrase } from "./former-phrases.ts";
@@ -20,9 +20,6 @@ import { actorsOf, mayMerge } from "./merge-persons.ts";
 import { MOVE_UNFINISHED } from "./move-findings.ts";
 import type { MoveOrRenewal } from "./move-request.ts";
 import { fetchPrivateFiles } from "./private-tables.ts";
-
-/** An account begins with two keys: the recovery key of its phrase, and its first device. */
-const FOUNDING_KEY_COUNT = 2;
 
 /** Returns a warning for each team that stays behind. */
 export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): Promise<Reason[]> {
@@ -48,6 +45,8 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
   const hasAllFiles = await fetchPrivateFiles(own, account, signal);
   if (!(isCurrent && hasAllFiles) && force !== true) throw mayLackData(own, account);
 
+  // Without the new phrase, the old one is at hand, and no persons are merged. So there is nothing more to check.
+  if (phrase === undefined) return missingTeams(own).map(({ name }) => teamStaysBehind(name));
   // A renewal is a move that replaces a lost phrase, and `force` also says to go on without it.
   const isOldPhraseLost = isRenewal || force;
   if (oldPhrase === undefined && !isOldPhraseLost) assertInAllTeams(own, phrase);

@@ -10,6 +10,7 @@ import { shortForm } from "@lattice/model/internal/short-form";
 import { isOwnPerson } from "../../members/role-steps.ts";
 import type { Actor } from "../../people/actor.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
+import { recoveryKeysFor } from "../../people/phrases.ts";
 import { isAddedByRemovedDevice, type Notes } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { listTeam } from "../teams/team-listing.ts";
@@ -18,7 +19,7 @@ import { linkFormerAccount } from "./link-former-account.ts";
 import { circlesNotMoved, lostCircles } from "./lost-circles.ts";
 import { actorsOf, mayMerge, mergePersons, twoMembers } from "./merge-persons.ts";
 import { moveWarnings } from "./move-warnings.ts";
-import type { MoveRequest } from "./move-request.ts";
+import type { MoveOrRenewal, MoveRequest } from "./move-request.ts";
 import { copyPrivateTables, hasOnlyTables } from "./private-tables.ts";
 
 interface TeamRequest extends Pick<MoveRequest, "force"> {
@@ -29,7 +30,7 @@ interface TeamRequest extends Pick<MoveRequest, "force"> {
 export async function transferAccount(
   own: OwnAccount,
   former: Store,
-  { phrase, oldPhrase, force, signal }: MoveRequest,
+  { phrase, oldPhrase, force, signal }: MoveOrRenewal,
 ): Promise<Reason[]> {
   const formerNotes = own.notesOf(former);
   // The teams sync first, so that they show whether the new phrase is in them already. The move goes on if that fails.
@@ -44,8 +45,9 @@ export async function transferAccount(
     if (listed.isGone || isAddedByRemovedDevice(listed)) continue;
     const root = own.storeOf(listed.genesisHash);
     // A team of which this device has no copy, or is not a member, stays in the former account.
-    if (root && own.isActive(root))
-      warnings.push(...(await transferTeam(own, root, { newPhrase: phrase, force })));
+    if (root === undefined || !own.isActive(root)) continue;
+    if (phrase === undefined) warnings.push(...(await listWithoutPhrase(own, root)));
+    else warnings.push(...(await transferTeam(own, root, { newPhrase: phrase, force })));
   }
 
   warnings.push(...(await copyPrivateTables(own, former, signal)));
@@ -85,6 +87,16 @@ async function transferTeam(own: OwnAccount, root: Store, request: TeamRequest):
   // This node admits the new account's other devices to the team in the background.
   await listTeam(own, root, own.devices);
   return warnings;
+}
+
+/** Like `transferTeam`, without the words of the new phrase. Only those can make two persons one. */
+async function listWithoutPhrase(own: OwnAccount, root: Store): Promise<Reason[]> {
+  const { people } = own.ports;
+  const keys = recoveryKeysFor(root, people.newcomer.phraseKey!);
+  const isInTwice = keys.length > 0 && !keys.some((key) => isOwnPerson(root, key));
+  if (isInTwice) await people.cover(root);
+  await listTeam(own, root, own.devices);
+  return isInTwice ? [twoMembers(root, root.author)] : [];
 }
 
 /**

@@ -7,6 +7,7 @@ export { deleteAccount } from "../leaving/delete-account.ts";
 export { destroyTeam, leaveTeam } from "../leaving/leave-team.ts";
 export { awaitLinked, joinByLink } from "../linking.ts";
 export { prepareMove } from "../move/prepare-move.ts";
+export { renewPhrase } from "../move/renew-phrase.ts";
 export { transferAccount } from "../move/transfer-account.ts";
 export { recover } from "../recovery.ts";
-export { saveAccount } from "../save-account.ts";
+export { adoptPhrase, saveAccount } from "../save-account.ts";

@@ -8,8 +8,9 @@
 import type { Store } from "@lattice/kernel";
 import type { PubKey, Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
+import { isMigrated } from "../../people/migration/assert-migrated.ts";
 import type { RoleOutcome } from "../../members/role-steps.ts";
-import { isCovered, mayAddPhrase, recoveryKeysFor } from "../../people/phrases.ts";
+import { isCovered, recoveryKeysFor } from "../../people/phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { removedPhraseIn } from "./removed-phrases.ts";
 
@@ -37,7 +38,7 @@ export class PhraseCover {
 
   /** Drops the warning that the phrase goes, if it will be added again. */
   withoutWarning(outcome: RoleOutcome): RoleOutcome {
-    if (!mayAddPhrase(this.#root)) return outcome;
+    if (!isMigrated(this.#root)) return outcome;
     return { ...outcome, warnings: outcome.warnings?.filter((each) => !this.#isAboutPhrase(each)) ?? [] };
   }
 

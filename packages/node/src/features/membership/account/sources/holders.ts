@@ -5,10 +5,11 @@
  * holder that has been silent for `HOLDER_SILENT_DAYS` may be gone, and no longer counts, whatever it has confirmed.
  */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
+import { advice, bytesKey, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import { DAY_MS } from "@lattice/model/internal/time-units";
 import { HOLDER_SILENT_DAYS } from "../../../../limits.ts";
 import { hasAllWrites, type Standing } from "../../../copies/custody/standing.ts";
+import { includesBytes } from "../../members/key-checks.ts";
 import type { OwnAccount } from "../own-account.ts";
 
 /** Whether a keeper has confirmed all writes and files. `isEligible` limits the keepers that count. */
@@ -17,7 +18,9 @@ export async function isOnKeeper(
   root: Store,
   isEligible = (_keeper: PubKey): boolean => true,
 ): Promise<boolean> {
-  const among = own.ports.membership.keepersOf(root).filter(isEligible);
+  // A recovery fails at a keeper that is too old, whatever it holds.
+  const isUsable = (keeper: PubKey): boolean => own.encryption.keepers.outdated(root, keeper).length === 0;
+  const among = own.ports.membership.keepersOf(root).filter(isEligible).filter(isUsable);
   // A keeper always fetches all files.
   const holders = await completeHolders(own, root, { among, fetchAllFiles: true });
   return holders.length > 0;
@@ -30,13 +33,22 @@ export function devicesWithAll(own: OwnAccount, root: Store): Promise<PubKey[]> 
   return completeHolders(own, root, { among: otherDevices(own), fetchAllFiles });
 }
 
+/** The names of the members outside the account that have confirmed all writes and files. None of them is asked. */
+export async function membersWithAll(own: OwnAccount, root: Store): Promise<string[]> {
+  if (!root.isOpen) return [];
+  const ofAccount = [own.ports.self, ...own.devices];
+  const among = root.system.memberKeys().filter((key) => !includesBytes(ofAccount, key));
+  const holders = await completeHolders(own, root, { among, fetchAllFiles: false });
+  return root.isOpen ? holders.map((key) => own.ports.membership.labelOf(root, key)) : [];
+}
+
 /**
  * Gives the other devices a moment to confirm the first writes of a new one, in the teams without a keeper. Otherwise
  * the new device would report that no other device has a team, although it has just fetched that team from one.
  */
 export async function awaitReceipts(own: OwnAccount): Promise<void> {
   const { custody, membership } = own.ports;
-  const unkept = own.teams().filter((root) => membership.keepersOf(root).length === 0);
+  const unkept = own.otherRoots().filter((root) => membership.keepersOf(root).length === 0);
   await Promise.all(unkept.map((root) => custody.refresh(root)));
 }
 
@@ -89,8 +101,8 @@ async function completeHolders(
 ): Promise<PubKey[]> {
   const { custody, repairs } = own.ports;
   if (among.length === 0) return [];
-  const counts = ({ key }: Standing): boolean =>
-    among.some((each) => equalBytes(each, key)) && !isSilent(own, root, key);
+  const candidates = new Set(among.map((key) => bytesKey(key)));
+  const counts = ({ key }: Standing): boolean => candidates.has(bytesKey(key)) && !isSilent(own, root, key);
   // The root may close during any wait here. Nobody counts as its holder then.
   const standings = async (): Promise<Standing[]> =>
     root.isOpen ? (await custody.report(root)).standings.filter(counts) : [];

@@ -22,7 +22,7 @@ export function uninformedKeepers({ own, keepers }: AccountParts, account: Store
     .filter((keeper) => isUninformed(own, account, keeper))
     .map((keeper) => {
       const text = reason`${membership.labelOf(account, keeper)} has not heard of the account's newer keeper, so a recovery there would lack your latest writes: ${advice("retry", "try again")} when it is online; if it is gone, an admin can remove it from your teams`;
-      return coded("account-not-kept", {}, text);
+      return own.encryption.keepers.outdated(account, keeper)[0] ?? coded("account-not-kept", {}, text);
     });
 }
 

@@ -8,20 +8,35 @@ import { decodeInviteToken, decodeStoreLink } from "@lattice/systemstore";
 import { TEAM_WINDOW_MS } from "../../../../limits.ts";
 import type { Entry } from "../../../../stores/store-catalog.ts";
 import { checkStoreName } from "../../../../stores/store-name.ts";
+import { Turns } from "../../../../turns.ts";
 import type { KeeperChoice } from "../../../secrecy/keepers/ask-keeper.ts";
 import type { NewTeam } from "../../../secrecy/keepers/team-founder.ts";
 import { assertNoAccountLink } from "../../joining/account-link.ts";
 import { startJoin, type JoinChoices, type JoinStep } from "../../joining/joining.ts";
 import type { AccountTasks } from "../background/account-tasks.ts";
 import { dataChildName } from "../data-store.ts";
-import { prepareForNewTeam } from "../ensure-account.ts";
+import { prepareForNewRoot, prepareForNewTeam } from "../ensure-account.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { assertNameIsFree } from "./team-names.ts";
 import { setAbsence, setEntering, setKeptInvite } from "./team-settings.ts";
 
-export interface NewAccountTeam extends Pick<NewTeam, "fill"> {
+interface NewRootFields extends Pick<NewTeam, "fill"> {
   readonly name: string;
   /** Default: the node's first store type. */
   readonly type?: string | undefined;
+  /** The team that `fill` copies. The copy may take its name, because the members are about to move on. */
+  readonly original?: Store | undefined;
+  /** Set for an app, which knows its teams by their ids. */
+  readonly mayShareName?: boolean | undefined;
+}
+
+/** A team that has its data in the root itself, with its whole history. It needs no name. */
+export interface NewAccountRoot extends NewRootFields {
+  readonly isEncrypted: boolean;
+}
+
+/** An encrypted team that has its data in a child with a window. */
+export interface NewAccountTeam extends NewRootFields {
   /** How long the team's data keeps its history. Default: 30 days. */
   readonly windowMs?: number | undefined;
   readonly keeper?: KeeperChoice | undefined;
@@ -32,6 +47,8 @@ export interface NewAccountTeam extends Pick<NewTeam, "fill"> {
 export class NewTeams {
   readonly #tasks: AccountTasks;
   readonly #own: OwnAccount;
+  /** The creations of one name take turns, so that the second one finds the team of the first. */
+  readonly #turnsByName = new Turns();
   /** The work that a page's join has left to the background; see `#settleAfterJoin`. Never rejects. */
   #settling: Promise<void> | undefined;
 
@@ -48,16 +65,56 @@ export class NewTeams {
     const { type } = own.ports.stores.type(team.type ?? "");
     checkStoreName(name);
     if (keeper !== undefined) own.encryption.keepers.check(keeper);
-    await prepareForNewTeam(this.#tasks, phrase);
 
     const child = { name: dataChildName(type), type, windowMs };
+    const entry = await this.#withFreeName(team, async () => {
+      await prepareForNewTeam(this.#tasks, phrase);
+      return await this.#foundForAccount({ name, type, child, fill, keeper });
+    });
+    await this.#tasks.settle(entry.store);
+    return entry;
+  }
+
+  /**
+   * Like `create`, but asks nothing of the user, and waits for no other node. So the root stays unlisted if this device
+   * cannot have a working account without its user's help.
+   */
+  async createRoot(root: NewAccountRoot): Promise<Entry> {
+    const own = this.#own;
+    const { name, isEncrypted, fill } = root;
+    const { type } = own.ports.stores.type(root.type ?? "");
+    checkStoreName(name);
+
+    const team = { name, type, isEncrypted, fill, keeper: undefined };
+    const entry = await this.#withFreeName(root, async () =>
+      (await prepareForNewRoot(this.#tasks))
+        ? this.#foundForAccount(team)
+        : own.encryption.founder.create(team),
+    );
+    await this.#tasks.writes.run();
+    return entry;
+  }
+
+  #withFreeName(
+    { name, original, mayShareName }: NewRootFields,
+    create: () => Promise<Entry>,
+  ): Promise<Entry> {
+    if (name === "" || mayShareName === true) return create();
+    return this.#turnsByName.take(name, () => {
+      assertNameIsFree(this.#own, name, {
+        roots: this.#own.otherRoots().filter((root) => root !== original),
+      });
+      return create();
+    });
+  }
+
+  #foundForAccount(team: NewTeam): Promise<Entry> {
+    const own = this.#own;
     // A team that is marked as *entering* is listed in the account by a background task. The mark is saved while the
     // team is still a draft, so that no crash leaves a team that the account never lists.
     const onDrafted = ({ genesisHash }: Store): Promise<void> =>
       setEntering(own.ports.inventory, genesisHash, true);
-    const entry = await own.encryption.founder.create({ name, type, child, fill, keeper, onDrafted });
-    await this.#tasks.settle(entry.store);
-    return entry;
+    return own.encryption.founder.create({ ...team, onDrafted });
   }
 
   /**

@@ -10,6 +10,7 @@ import { bytesKey, equalBytes, type Clock, type PubKey } from "@lattice/model";
 import { cutTips, type Store } from "@lattice/kernel";
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { Member, SystemState } from "@lattice/systemstore";
+import { nameInTeam } from "../../../../stores/children/data-child-name.ts";
 import { conditionOf } from "../../../../stores/invite-condition.ts";
 import type { Membership } from "../../../../stores/membership.ts";
 import type { Receipts } from "../../../copies/receipts/receipts.ts";
@@ -152,7 +153,7 @@ function storeCut(
   const sum = (count: keyof Counts): number => each.reduce((total, counts) => total + counts[count], 0);
   return {
     store,
-    name: ports.catalog.nameOf(ports.catalog.entryOf(store)!),
+    name: nameInTeam(ports.catalog, ports.catalog.entryOf(store)!),
     keptCount: sum("keptCount"),
     cutCount: sum("cutCount"),
     finalCount: sum("finalCount"),

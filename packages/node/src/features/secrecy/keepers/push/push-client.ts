@@ -1,7 +1,6 @@
 /** Gives this device's push subscription to one keeper of a team, or ends it (notices.md). It keeps no state. Service. */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, LatticeError, withTimeout, type Clock, type PubKey } from "@lattice/model";
-import { isUnknownProtocol } from "@lattice/net";
 import type { daemon } from "@lattice/proto";
 import { PushReply, PushRequest } from "@lattice/proto/push";
 import { DIAL_WAIT_MS } from "../../../../limits.ts";
@@ -11,7 +10,7 @@ import type { Connector } from "../../../../sessions/connector.ts";
 import { syncWithPeer } from "../../../../sessions/peer-sync.ts";
 import { KEEPER_PUSH_STATES, PUSH_PROTOCOL, type KeeperPushState } from "./push-protocol.ts";
 
-type PushState = KeeperPushState | "no-keeper" | "unreachable" | "keeper-too-old";
+type PushState = KeeperPushState | "no-keeper" | "unreachable";
 
 interface Answer extends daemon.SetPushReply {
   readonly state: PushState;
@@ -27,13 +26,7 @@ interface PushClientParts {
 const QUERY: PushRequest = { wish: { oneofKind: "query", query: true } };
 const END: PushRequest = { wish: { oneofKind: "end", end: true } };
 /** If keepers give different answers, the first of these is reported. An unreachable keeper may still offer push. */
-const PRECEDENCE: readonly PushState[] = [
-  "unreachable",
-  "ended",
-  "service-not-allowed",
-  "keeper-off",
-  "keeper-too-old",
-];
+const PRECEDENCE: readonly PushState[] = ["unreachable", "ended", "service-not-allowed", "keeper-off"];
 
 export class PushClient {
   readonly #parts: PushClientParts;
@@ -97,8 +90,9 @@ export class PushClient {
       const state = KEEPER_PUSH_STATES.find((each) => each === reply.state) ?? "unreachable";
       const isServed = state === "on" || state === "ended" || state === "gone";
       return isServed ? { keeper, state, droppedCount: reply.droppedCount } : failure(state);
-    } catch (error) {
-      return failure(isUnknownProtocol(error) ? "keeper-too-old" : "unreachable");
+    } catch {
+      // The caller asks again later, whatever has gone wrong with the connection.
+      return failure("unreachable");
     }
   }
 }

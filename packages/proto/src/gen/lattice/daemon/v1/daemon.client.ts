@@ -137,6 +137,8 @@ import type { ListTypesReply } from "./daemon.ts";
 import type { ListTypesRequest } from "./daemon.ts";
 import type { RemoveFromAccountReply } from "./daemon.ts";
 import type { RemoveFromAccountRequest } from "./daemon.ts";
+import type { RecoverStoresReply } from "./daemon.ts";
+import type { RecoverStoresRequest } from "./daemon.ts";
 import type { RecoverAccountReply } from "./daemon.ts";
 import type { RecoverAccountRequest } from "./daemon.ts";
 import type { LinkedDevice } from "./daemon.ts";
@@ -264,6 +266,10 @@ export interface INodeServiceClient {
      * @generated from protobuf rpc: RecoverAccount
      */
     recoverAccount(input: RecoverAccountRequest, options?: RpcOptions): UnaryCall<RecoverAccountRequest, RecoverAccountReply>;
+    /**
+     * @generated from protobuf rpc: RecoverStores
+     */
+    recoverStores(input: RecoverStoresRequest, options?: RpcOptions): UnaryCall<RecoverStoresRequest, RecoverStoresReply>;
     /**
      * @generated from protobuf rpc: RemoveFromAccount
      */
@@ -484,80 +490,87 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
         return stackIntercept<RecoverAccountRequest, RecoverAccountReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * @generated from protobuf rpc: RecoverStores
+     */
+    recoverStores(input: RecoverStoresRequest, options?: RpcOptions): UnaryCall<RecoverStoresRequest, RecoverStoresReply> {
+        const method = this.methods[21], opt = this._transport.mergeOptions(options);
+        return stackIntercept<RecoverStoresRequest, RecoverStoresReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: RemoveFromAccount
      */
     removeFromAccount(input: RemoveFromAccountRequest, options?: RpcOptions): UnaryCall<RemoveFromAccountRequest, RemoveFromAccountReply> {
-        const method = this.methods[21], opt = this._transport.mergeOptions(options);
+        const method = this.methods[22], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveFromAccountRequest, RemoveFromAccountReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: DeleteAccount
      */
     deleteAccount(input: PartingRequest, options?: RpcOptions): UnaryCall<PartingRequest, PartingReply> {
-        const method = this.methods[22], opt = this._transport.mergeOptions(options);
+        const method = this.methods[23], opt = this._transport.mergeOptions(options);
         return stackIntercept<PartingRequest, PartingReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListTypes
      */
     listTypes(input: ListTypesRequest, options?: RpcOptions): UnaryCall<ListTypesRequest, ListTypesReply> {
-        const method = this.methods[23], opt = this._transport.mergeOptions(options);
+        const method = this.methods[24], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListTypesRequest, ListTypesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Events
      */
     events(input: EventsRequest, options?: RpcOptions): ServerStreamingCall<EventsRequest, NodeEvent> {
-        const method = this.methods[24], opt = this._transport.mergeOptions(options);
+        const method = this.methods[25], opt = this._transport.mergeOptions(options);
         return stackIntercept<EventsRequest, NodeEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Join
      */
     join(input: JoinStoreRequest, options?: RpcOptions): ServerStreamingCall<JoinStoreRequest, JoinProgress> {
-        const method = this.methods[25], opt = this._transport.mergeOptions(options);
+        const method = this.methods[26], opt = this._transport.mergeOptions(options);
         return stackIntercept<JoinStoreRequest, JoinProgress>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ConnectPeer
      */
     connectPeer(input: ConnectPeerRequest, options?: RpcOptions): UnaryCall<ConnectPeerRequest, ConnectPeerReply> {
-        const method = this.methods[26], opt = this._transport.mergeOptions(options);
+        const method = this.methods[27], opt = this._transport.mergeOptions(options);
         return stackIntercept<ConnectPeerRequest, ConnectPeerReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: WebLink
      */
     webLink(input: WebLinkRequest, options?: RpcOptions): UnaryCall<WebLinkRequest, WebLinkReply> {
-        const method = this.methods[27], opt = this._transport.mergeOptions(options);
+        const method = this.methods[28], opt = this._transport.mergeOptions(options);
         return stackIntercept<WebLinkRequest, WebLinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: PairDevice
      */
     pairDevice(input: PairDeviceRequest, options?: RpcOptions): UnaryCall<PairDeviceRequest, PairDeviceReply> {
-        const method = this.methods[28], opt = this._transport.mergeOptions(options);
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
         return stackIntercept<PairDeviceRequest, PairDeviceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListDevices
      */
     listDevices(input: ListDevicesRequest, options?: RpcOptions): UnaryCall<ListDevicesRequest, ListDevicesReply> {
-        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        const method = this.methods[30], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListDevicesRequest, ListDevicesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveDevice
      */
     removeDevice(input: RemoveDeviceRequest, options?: RpcOptions): UnaryCall<RemoveDeviceRequest, RemoveDeviceReply> {
-        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        const method = this.methods[31], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveDeviceRequest, RemoveDeviceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ClusterStatus
      */
     clusterStatus(input: ClusterStatusRequest, options?: RpcOptions): UnaryCall<ClusterStatusRequest, ClusterStatusReply> {
-        const method = this.methods[31], opt = this._transport.mergeOptions(options);
+        const method = this.methods[32], opt = this._transport.mergeOptions(options);
         return stackIntercept<ClusterStatusRequest, ClusterStatusReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -566,7 +579,7 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: SearchCluster
      */
     searchCluster(input: SearchClusterRequest, options?: RpcOptions): UnaryCall<SearchClusterRequest, SearchClusterReply> {
-        const method = this.methods[32], opt = this._transport.mergeOptions(options);
+        const method = this.methods[33], opt = this._transport.mergeOptions(options);
         return stackIntercept<SearchClusterRequest, SearchClusterReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -575,11 +588,13 @@ export class NodeServiceClient implements INodeServiceClient, ServiceInfo {
      * @generated from protobuf rpc: GetClusterKey
      */
     getClusterKey(input: GetClusterKeyRequest, options?: RpcOptions): UnaryCall<GetClusterKeyRequest, ClusterKey> {
-        const method = this.methods[33], opt = this._transport.mergeOptions(options);
+        const method = this.methods[34], opt = this._transport.mergeOptions(options);
         return stackIntercept<GetClusterKeyRequest, ClusterKey>("unary", this._transport, method, opt, input);
     }
 }
 /**
+ * The name or the id of a team is enough for every call. Calls about data reach its data, and the others also cover its members.
+ *
  * @generated from protobuf service lattice.daemon.v1.StoreService
  */
 export interface IStoreServiceClient {
@@ -895,6 +910,8 @@ export interface IStoreServiceClient {
     listKeepers(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ListKeepersReply>;
 }
 /**
+ * The name or the id of a team is enough for every call. Calls about data reach its data, and the others also cover its members.
+ *
  * @generated from protobuf service lattice.daemon.v1.StoreService
  */
 export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {

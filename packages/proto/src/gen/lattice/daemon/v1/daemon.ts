@@ -8,6 +8,12 @@ import { MessageType } from "@protobuf-ts/runtime";
  * @generated from protobuf message lattice.daemon.v1.GetStatusRequest
  */
 export interface GetStatusRequest {
+    /**
+     * Asks only for `version` and `pid`, which the node knows before all its stores are open.
+     *
+     * @generated from protobuf field: optional bool version_only = 1
+     */
+    versionOnly?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.NodeStatus
@@ -108,6 +114,12 @@ export interface Person {
      * @generated from protobuf field: repeated string warnings = 4
      */
     warnings: string[];
+    /**
+     * Only from GetStatus: set if the phrase is that of an implicit account, so that the person has not seen it.
+     *
+     * @generated from protobuf field: optional bool phrase_unseen = 5
+     */
+    phraseUnseen?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.NewPhraseRequest
@@ -396,6 +408,18 @@ export interface Account {
      * @generated from protobuf field: optional string why_unsaved = 13
      */
     whyUnsaved?: string;
+    /**
+     * Set while the account has only come with root stores of this device, and its phrase is unsaved. Entering another account then takes those along.
+     *
+     * @generated from protobuf field: optional bool implicit = 14
+     */
+    implicit?: boolean;
+    /**
+     * The teams of this device that the account does not list. Without an account, only `refresh` looks for them. SaveAccount lists them.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.AccountTeam unlisted_teams = 15
+     */
+    unlistedTeams: AccountTeam[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AccountTeam
@@ -437,6 +461,18 @@ export interface AccountTeam {
      * @generated from protobuf field: optional bool role_unconfirmed = 7
      */
     roleUnconfirmed?: boolean;
+    /**
+     * Set if it is not encrypted. No keeper takes it then, so it is never `saved`.
+     *
+     * @generated from protobuf field: optional bool plain = 8
+     */
+    plain?: boolean;
+    /**
+     * The names of the members outside the account's devices that have confirmed all its writes and files.
+     *
+     * @generated from protobuf field: repeated string member_copies = 9
+     */
+    memberCopies: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AccountDevice
@@ -508,6 +544,12 @@ export interface RenewAccountRequest {
      * @generated from protobuf field: bool force = 1
      */
     force: boolean;
+    /**
+     * Ends this phrase in the old account and in all teams. Without it, the old phrase stays wherever it outranks this node. With an earlier phrase, the call only ends that one.
+     *
+     * @generated from protobuf field: optional string old_phrase = 2
+     */
+    oldPhrase?: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AccountLinkRequest
@@ -622,6 +664,48 @@ export interface RecoverAccountReply {
      * @generated from protobuf field: repeated string failures = 2
      */
     failures: string[];
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.RecoverStoresRequest
+ */
+export interface RecoverStoresRequest {
+    /**
+     * @generated from protobuf field: repeated string stores = 1
+     */
+    stores: string[];
+    /**
+     * @generated from protobuf field: string phrase = 2
+     */
+    phrase: string;
+    /**
+     * Those of the stores that an import has just added. Each is deleted again if it does not admit this node.
+     *
+     * @generated from protobuf field: repeated string added = 3
+     */
+    added: string[];
+}
+/**
+ * The call fails if every store refuses.
+ *
+ * @generated from protobuf message lattice.daemon.v1.RecoverStoresReply
+ */
+export interface RecoverStoresReply {
+    /**
+     * The stores that have not admitted this node, as the request names them. Each has a warning.
+     *
+     * @generated from protobuf field: repeated string refused = 1
+     */
+    refused: string[];
+    /**
+     * @generated from protobuf field: repeated string warnings = 2
+     */
+    warnings: string[];
+    /**
+     * Whether this node is new in a store or an account.
+     *
+     * @generated from protobuf field: bool admitted = 3
+     */
+    admitted: boolean;
 }
 /**
  * Its fields are as in RevokeDeviceRequest.
@@ -1484,6 +1568,12 @@ export interface CreateStoreRequest {
      * @generated from protobuf field: optional bool encrypt = 5
      */
     encrypt?: boolean;
+    /**
+     * Lists a root store in the node's account, so that linked devices get it too. A node without an account creates one.
+     *
+     * @generated from protobuf field: optional bool in_account = 6
+     */
+    inAccount?: boolean;
 }
 /**
  * How a store with a window is pruned on this node.
@@ -1643,6 +1733,12 @@ export interface ExportRequest {
      * @generated from protobuf field: bool accept_ahead = 3
      */
     acceptAhead: boolean;
+    /**
+     * The header of the export that this one replaces. The call fails with `conflict` if that has writes which this node lacks.
+     *
+     * @generated from protobuf field: lattice.daemon.v1.ExportHeader replaces = 4
+     */
+    replaces?: ExportHeader;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ExportPart
@@ -2230,7 +2326,7 @@ export interface CopyStoreRequest {
      */
     acceptIncomplete: boolean;
     /**
-     * Name or id of the store that gets the copy as a child. Default: the copy is a new root store.
+     * Name or id of the store that gets the copy as a child; a team then gives only its data. Default: the copy is a new root store.
      *
      * @generated from protobuf field: optional string parent = 4
      */
@@ -2247,6 +2343,12 @@ export interface CopyStoreRequest {
      * @generated from protobuf field: optional bool encrypt = 6
      */
     encrypt?: boolean;
+    /**
+     * As in CreateStoreRequest. A root that copies a team of the account is always listed.
+     *
+     * @generated from protobuf field: optional bool in_account = 7
+     */
+    inAccount?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.Store
@@ -2293,7 +2395,7 @@ export interface Store {
      */
     statusText: string;
     /**
-     * Only in the replies of Create and Copy: a name that is taken, and what a copy lacks or has beyond the present state.
+     * Only in the replies of Create, Copy and Destroy: a name that is taken, what a copy lacks or has beyond the present state, and who has not heard of a team's end.
      *
      * @generated from protobuf field: repeated string warnings = 9
      */
@@ -2305,7 +2407,7 @@ export interface Store {
      */
     encrypted?: boolean;
     /**
-     * For the root of a team: the child with its data. Calls about data go there if they give the team's name, and not its id.
+     * For the root of a team: the child with its data. A client does not need it, because calls about data take the team's name or id.
      *
      * @generated from protobuf field: optional bytes data_id = 11
      */
@@ -2316,6 +2418,18 @@ export interface Store {
      * @generated from protobuf field: optional bool of_account = 12
      */
     ofAccount?: boolean;
+    /**
+     * Set if this node is leaving, has left or was removed, also while `status` says archived or destroyed.
+     *
+     * @generated from protobuf field: optional bool outside = 20
+     */
+    outside?: boolean;
+    /**
+     * Set if this node has none of its keys, as after the import of a backup without the phrase.
+     *
+     * @generated from protobuf field: optional bool locked = 13
+     */
+    locked?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ListStoresRequest
@@ -2339,6 +2453,12 @@ export interface ListStoresRequest {
      * @generated from protobuf field: optional bool roots_only = 3
      */
     rootsOnly?: boolean;
+    /**
+     * Also lists the stores that Lattice keeps for itself: the account, and the child with the data of each team.
+     *
+     * @generated from protobuf field: optional bool inner = 4
+     */
+    inner?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ListStoresReply
@@ -2450,7 +2570,7 @@ export interface StoreStatus {
      */
     rebuilding: boolean;
     /**
-     * Problems that keep members from seeing each other's new writes, one line each.
+     * Problems that keep members from seeing each other's new writes, and invites that a migration has withdrawn; one line each.
      *
      * @generated from protobuf field: repeated string warnings = 20
      */
@@ -2492,7 +2612,7 @@ export interface StoreStatus {
      */
     lockedCount?: number;
     /**
-     * The writes that each member holds. Absent if the node runs release 0.1.
+     * The writes that each member holds.
      *
      * @generated from protobuf field: lattice.daemon.v1.ReceiptsReply receipts = 30
      */
@@ -2536,6 +2656,13 @@ export interface SyncReply {
      * @generated from protobuf field: repeated string warnings = 2
      */
     warnings: string[];
+    /**
+     * The files that this node should hold and lacks, those that only it holds, and the writes that a reached peer has not taken,
+     * also in child stores. No peer is `same` then.
+     *
+     * @generated from protobuf field: repeated string missing = 3
+     */
+    missing: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.PeerSync
@@ -2593,7 +2720,7 @@ export interface VerifyReply {
      */
     rebuiltDigest: Uint8Array;
     /**
-     * One line per problem, also of files and of child stores. The fields above and `peers` are about the store itself.
+     * One line per problem, also of files and of child stores. The fields above and `peers` are about the store itself, or the data of a team.
      *
      * @generated from protobuf field: repeated string problems = 4
      */
@@ -2754,12 +2881,6 @@ export interface UpgradeStoreRequest {
      * @generated from protobuf field: bool dry_run = 2
      */
     dryRun: boolean;
-    /**
-     * The level rises no higher than this: 1, 3 or 4. Without it, to the highest that the node supports.
-     *
-     * @generated from protobuf field: optional uint32 level = 3
-     */
-    level?: number;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.UpgradeStoreReply
@@ -2776,27 +2897,11 @@ export interface UpgradeStoreReply {
      */
     schemaTo: number;
     /**
-     * Protocol version that all members must support, before and after.
-     *
-     * @generated from protobuf field: uint32 level_from = 3
-     */
-    levelFrom: number;
-    /**
-     * @generated from protobuf field: uint32 level_to = 4
-     */
-    levelTo: number;
-    /**
      * All members except this node.
      *
      * @generated from protobuf field: repeated lattice.daemon.v1.MemberReadiness members = 5
      */
     members: MemberReadiness[];
-    /**
-     * What the new level brings, one line each.
-     *
-     * @generated from protobuf field: repeated string gains = 6
-     */
-    gains: string[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.MemberReadiness
@@ -2913,6 +3018,8 @@ export interface ActivityReply {
  */
 export interface Change {
     /**
+     * For the data of a team, the id of the team.
+     *
      * @generated from protobuf field: bytes store_id = 1
      */
     storeId: Uint8Array;
@@ -3139,6 +3246,22 @@ export interface IntentionInfo {
      * @generated from protobuf field: string text = 16
      */
     text: string;
+    /**
+     * The store whose log has it. A team has two logs: one for its members, and one for its data.
+     *
+     * @generated from protobuf field: bytes store_id = 17
+     */
+    storeId: Uint8Array;
+    /**
+     * The id of the person who made it, as in StorePerson. A phrase or an invite signs for a person.
+     *
+     * @generated from protobuf field: bytes person = 18
+     */
+    person: Uint8Array;
+    /**
+     * @generated from protobuf field: string person_name = 19
+     */
+    personName: string;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.TipsReply
@@ -3422,6 +3545,65 @@ export interface ListPeersReply {
      * @generated from protobuf field: lattice.daemon.v1.Phrases phrases = 5
      */
     phrases?: Phrases;
+    /**
+     * Only on the first page: the people of all present devices, and then those who have only former ones.
+     *
+     * @generated from protobuf field: repeated lattice.daemon.v1.StorePerson people = 6
+     */
+    people: StorePerson[];
+    /**
+     * Set if no other device is an owner, so that this node cannot leave.
+     *
+     * @generated from protobuf field: optional bool only_owner = 7
+     */
+    onlyOwner?: boolean;
+}
+/**
+ * In an old store that no admin has opened yet, each member is a person of its own.
+ *
+ * @generated from protobuf message lattice.daemon.v1.StorePerson
+ */
+export interface StorePerson {
+    /**
+     * As in PeerPerson.
+     *
+     * @generated from protobuf field: bytes id = 1
+     */
+    id: Uint8Array;
+    /**
+     * @generated from protobuf field: string name = 2
+     */
+    name: string;
+    /**
+     * The highest role of its keys; empty if it has no present device.
+     *
+     * @generated from protobuf field: string role = 3
+     */
+    role: string;
+    /**
+     * The keys of its present devices, oldest first.
+     *
+     * @generated from protobuf field: repeated bytes devices = 4
+     */
+    devices: Uint8Array[];
+    /**
+     * The keys of its devices that have left or were removed, oldest first.
+     *
+     * @generated from protobuf field: repeated bytes former_devices = 5
+     */
+    formerDevices: Uint8Array[];
+    /**
+     * This node belongs to it.
+     *
+     * @generated from protobuf field: bool own = 6
+     */
+    own: boolean;
+    /**
+     * No other person is an owner, so it cannot leave or lower its role.
+     *
+     * @generated from protobuf field: bool only_owner = 7
+     */
+    onlyOwner: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.Phrases
@@ -3564,13 +3746,7 @@ export interface Peer {
      */
     outranked: boolean;
     /**
-     * Set if its software is too old for revocations and archives.
-     *
-     * @generated from protobuf field: optional bool outdated = 18
-     */
-    outdated?: boolean;
-    /**
-     * Absent below level 3, where each member is a person of its own.
+     * Absent in an old store that no admin has opened yet, where each member is a person of its own.
      *
      * @generated from protobuf field: lattice.daemon.v1.PeerPerson person = 19
      */
@@ -3685,7 +3861,7 @@ export interface RevokeRequest {
      */
     store: string;
     /**
-     * A name, or the start of a key.
+     * A name, or the start of a key. The name of one device, such as "Ben (phone)", removes it as RevokeDevice does.
      *
      * @generated from protobuf field: string member = 2
      */
@@ -4161,18 +4337,6 @@ export interface KeepWritesReply {
      */
     stores: StoreCut[];
     /**
-     * The root will need a newer Lattice than 0.3. This cannot be undone.
-     *
-     * @generated from protobuf field: bool raises_level = 3
-     */
-    raisesLevel: boolean;
-    /**
-     * Members and keepers whose software is too old for that, or unknown.
-     *
-     * @generated from protobuf field: repeated lattice.daemon.v1.MemberReadiness outdated = 4
-     */
-    outdated: MemberReadiness[];
-    /**
      * What else the caller should know, one line each.
      *
      * @generated from protobuf field: repeated string warnings = 5
@@ -4226,18 +4390,6 @@ export interface RoleReply {
      */
     openInviteCount: number;
     /**
-     * The store will need a newer Lattice than 0.1. This cannot be undone.
-     *
-     * @generated from protobuf field: bool raises_fence = 9
-     */
-    raisesFence: boolean;
-    /**
-     * Members whose software is too old or unknown. Old software shows old values and still serves a removed member.
-     *
-     * @generated from protobuf field: repeated lattice.daemon.v1.MemberReadiness outdated = 10
-     */
-    outdated: MemberReadiness[];
-    /**
      * Files and child stores that only the removed member may hold, for people. Unless this is a dry run, this node has fetched them.
      *
      * @generated from protobuf field: repeated string at_risk = 11
@@ -4255,6 +4407,12 @@ export interface RoleReply {
      * @generated from protobuf field: repeated string warnings = 13
      */
     warnings: string[];
+    /**
+     * Set if the call removes one device or phrase, and not a whole person.
+     *
+     * @generated from protobuf field: optional bool of_device = 14
+     */
+    ofDevice?: boolean;
 }
 /**
  * Counts of one member's writes in one store.
@@ -4332,12 +4490,6 @@ export interface ArchiveReply {
      * @generated from protobuf field: lattice.daemon.v1.Store store = 1
      */
     store?: Store;
-    /**
-     * Members that run release 0.1. The store stays open there until they update.
-     *
-     * @generated from protobuf field: repeated lattice.daemon.v1.MemberReadiness outdated = 2
-     */
-    outdated: MemberReadiness[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.DeleteStoreRequest
@@ -4862,7 +5014,7 @@ export interface InviteRequest {
      */
     expiresInMs: bigint;
     /**
-     * How many people it admits, up to 100. More than one needs level 4, and the role reader or writer.
+     * How many people it admits, up to 100. More than one needs the role reader or writer.
      *
      * @generated from protobuf field: optional uint32 uses = 4
      */
@@ -4905,7 +5057,7 @@ export interface InviteReply {
      */
     throughKeeper?: boolean;
     /**
-     * Set if it admits more than one person. An older node ignores that wish.
+     * Set if it admits more than one person.
      *
      * @generated from protobuf field: optional uint32 uses = 7
      */
@@ -5022,7 +5174,7 @@ export interface UninviteRequest {
      */
     invite: string;
     /**
-     * Only report what would happen. Nodes up to 0.4 ignore this, and withdraw the invite.
+     * Only report what would happen.
      *
      * @generated from protobuf field: optional bool dry_run = 3
      */
@@ -5108,7 +5260,7 @@ export interface RemoveKeeperRequest {
      */
     force: boolean;
     /**
-     * Only return the warnings. A node of release 0.4 or older ignores this field, and removes the keeper.
+     * Only return the warnings.
      *
      * @generated from protobuf field: optional bool dry_run = 4
      */
@@ -5222,7 +5374,7 @@ export interface SetPushReply {
      * `gone`: the push service no longer knows this endpoint, so the page must subscribe again.
      * `no-keeper`: the team has no keeper, or the one in the request is no longer its keeper.
      * `unreachable`: try again later.
-     * `keeper-too-old`, `keeper-off`: the keeper's operator must update it, or turn push on.
+     * `keeper-off`: the keeper's operator must turn push on.
      * `service-not-allowed`: the keeper does not post to the endpoint's host.
      *
      * @generated from protobuf field: string state = 2
@@ -5372,7 +5524,7 @@ export interface Method {
      */
     summary: string;
     /**
-     * The lowest role that may call it. Empty in a cluster and in release 0.1.
+     * The lowest role that may call it. Empty in a cluster.
      *
      * @generated from protobuf field: string role = 4
      */
@@ -5525,7 +5677,7 @@ export interface CallReply {
      */
     warnings: string[];
     /**
-     * The writes that a command has made, in their order. Nodes up to 0.5 list none.
+     * The writes that a command has made, in their order.
      *
      * @generated from protobuf field: repeated lattice.daemon.v1.OwnWrite writes = 4
      */
@@ -5764,7 +5916,9 @@ export interface RestoredChange {
 // @generated message type with reflection information, may provide speed optimized methods
 class GetStatusRequest$Type extends MessageType<GetStatusRequest> {
     constructor() {
-        super("lattice.daemon.v1.GetStatusRequest", []);
+        super("lattice.daemon.v1.GetStatusRequest", [
+            { no: 1, name: "version_only", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+        ]);
     }
 }
 /**
@@ -5803,7 +5957,8 @@ class Person$Type extends MessageType<Person> {
             { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "has_phrase", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 3, name: "uncovered", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 4, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 4, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 5, name: "phrase_unseen", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -5975,7 +6130,9 @@ class Account$Type extends MessageType<Account> {
             { no: 10, name: "phrase_lost", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 11, name: "needs_more_than_keeper", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 12, name: "warning_codes", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 13, name: "why_unsaved", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
+            { no: 13, name: "why_unsaved", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
+            { no: 14, name: "implicit", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 15, name: "unlisted_teams", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AccountTeam }
         ]);
     }
 }
@@ -5993,7 +6150,9 @@ class AccountTeam$Type extends MessageType<AccountTeam> {
             { no: 4, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 5, name: "saved", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 6, name: "copies", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
-            { no: 7, name: "role_unconfirmed", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 7, name: "role_unconfirmed", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 8, name: "plain", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 9, name: "member_copies", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -6056,7 +6215,8 @@ export const LinkDeviceRequest = /* @__PURE__ */ new LinkDeviceRequest$Type();
 class RenewAccountRequest$Type extends MessageType<RenewAccountRequest> {
     constructor() {
         super("lattice.daemon.v1.RenewAccountRequest", [
-            { no: 1, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 1, name: "force", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 2, name: "old_phrase", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -6125,6 +6285,34 @@ class RecoverAccountReply$Type extends MessageType<RecoverAccountReply> {
  * @generated MessageType for protobuf message lattice.daemon.v1.RecoverAccountReply
  */
 export const RecoverAccountReply = /* @__PURE__ */ new RecoverAccountReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RecoverStoresRequest$Type extends MessageType<RecoverStoresRequest> {
+    constructor() {
+        super("lattice.daemon.v1.RecoverStoresRequest", [
+            { no: 1, name: "stores", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "phrase", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "added", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RecoverStoresRequest
+ */
+export const RecoverStoresRequest = /* @__PURE__ */ new RecoverStoresRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class RecoverStoresReply$Type extends MessageType<RecoverStoresReply> {
+    constructor() {
+        super("lattice.daemon.v1.RecoverStoresReply", [
+            { no: 1, name: "refused", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "admitted", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.RecoverStoresReply
+ */
+export const RecoverStoresReply = /* @__PURE__ */ new RecoverStoresReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class RemoveFromAccountRequest$Type extends MessageType<RemoveFromAccountRequest> {
     constructor() {
@@ -6594,7 +6782,8 @@ class CreateStoreRequest$Type extends MessageType<CreateStoreRequest> {
             { no: 2, name: "type", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "parent", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 4, name: "window_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 5, name: "encrypt", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 5, name: "encrypt", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 6, name: "in_account", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -6674,7 +6863,8 @@ class ExportRequest$Type extends MessageType<ExportRequest> {
         super("lattice.daemon.v1.ExportRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "since", kind: "message", T: () => ExportHeader },
-            { no: 3, name: "accept_ahead", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "accept_ahead", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "replaces", kind: "message", T: () => ExportHeader }
         ]);
     }
 }
@@ -7068,7 +7258,8 @@ class CopyStoreRequest$Type extends MessageType<CopyStoreRequest> {
             { no: 3, name: "accept_incomplete", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 4, name: "parent", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ },
             { no: 5, name: "window_ms", kind: "scalar", opt: true, T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ },
-            { no: 6, name: "encrypt", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 6, name: "encrypt", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 7, name: "in_account", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -7091,7 +7282,9 @@ class Store$Type extends MessageType<Store> {
             { no: 9, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 10, name: "encrypted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 11, name: "data_id", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
-            { no: 12, name: "of_account", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 12, name: "of_account", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 20, name: "outside", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 13, name: "locked", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -7105,7 +7298,8 @@ class ListStoresRequest$Type extends MessageType<ListStoresRequest> {
         super("lattice.daemon.v1.ListStoresRequest", [
             { no: 1, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 2, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 3, name: "roots_only", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 3, name: "roots_only", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "inner", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -7194,7 +7388,8 @@ class SyncReply$Type extends MessageType<SyncReply> {
     constructor() {
         super("lattice.daemon.v1.SyncReply", [
             { no: 1, name: "peers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => PeerSync },
-            { no: 2, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 2, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "missing", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -7310,8 +7505,7 @@ class UpgradeStoreRequest$Type extends MessageType<UpgradeStoreRequest> {
     constructor() {
         super("lattice.daemon.v1.UpgradeStoreRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 2, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 3, name: "level", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
+            { no: 2, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -7325,10 +7519,7 @@ class UpgradeStoreReply$Type extends MessageType<UpgradeStoreReply> {
         super("lattice.daemon.v1.UpgradeStoreReply", [
             { no: 1, name: "schema_from", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 2, name: "schema_to", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 3, name: "level_from", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 4, name: "level_to", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 5, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness },
-            { no: 6, name: "gains", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 5, name: "members", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness }
         ]);
     }
 }
@@ -7479,7 +7670,10 @@ class IntentionInfo$Type extends MessageType<IntentionInfo> {
             { no: 13, name: "body_bytes", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 14, name: "payload", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 15, name: "cut", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 16, name: "text", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+            { no: 16, name: "text", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 17, name: "store_id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 18, name: "person", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 19, name: "person_name", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -7668,7 +7862,9 @@ class ListPeersReply$Type extends MessageType<ListPeersReply> {
             { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "former", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => FormerMember },
             { no: 4, name: "keepers", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Peer },
-            { no: 5, name: "phrases", kind: "message", T: () => Phrases }
+            { no: 5, name: "phrases", kind: "message", T: () => Phrases },
+            { no: 6, name: "people", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => StorePerson },
+            { no: 7, name: "only_owner", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -7676,6 +7872,24 @@ class ListPeersReply$Type extends MessageType<ListPeersReply> {
  * @generated MessageType for protobuf message lattice.daemon.v1.ListPeersReply
  */
 export const ListPeersReply = /* @__PURE__ */ new ListPeersReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class StorePerson$Type extends MessageType<StorePerson> {
+    constructor() {
+        super("lattice.daemon.v1.StorePerson", [
+            { no: 1, name: "id", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "role", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 4, name: "devices", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "former_devices", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
+            { no: 6, name: "own", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 7, name: "only_owner", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.StorePerson
+ */
+export const StorePerson = /* @__PURE__ */ new StorePerson$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class Phrases$Type extends MessageType<Phrases> {
     constructor() {
@@ -7727,7 +7941,6 @@ class Peer$Type extends MessageType<Peer> {
             { no: 15, name: "by", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 16, name: "software", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 17, name: "outranked", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 18, name: "outdated", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 19, name: "person", kind: "message", T: () => PeerPerson },
             { no: 20, name: "via", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
@@ -8049,8 +8262,6 @@ class KeepWritesReply$Type extends MessageType<KeepWritesReply> {
         super("lattice.daemon.v1.KeepWritesReply", [
             { no: 1, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "stores", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => StoreCut },
-            { no: 3, name: "raises_level", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 4, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness },
             { no: 5, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
@@ -8071,11 +8282,10 @@ class RoleReply$Type extends MessageType<RoleReply> {
             { no: 6, name: "uncut_children", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 7, name: "admitted", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => AdmittedMember },
             { no: 8, name: "open_invite_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 9, name: "raises_fence", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 10, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness },
             { no: 11, name: "at_risk", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
             { no: 12, name: "devices", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 13, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 13, name: "warnings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 14, name: "of_device", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -8120,8 +8330,7 @@ export const AdmittedMember = /* @__PURE__ */ new AdmittedMember$Type();
 class ArchiveReply$Type extends MessageType<ArchiveReply> {
     constructor() {
         super("lattice.daemon.v1.ArchiveReply", [
-            { no: 1, name: "store", kind: "message", T: () => Store },
-            { no: 2, name: "outdated", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => MemberReadiness }
+            { no: 1, name: "store", kind: "message", T: () => Store }
         ]);
     }
 }
@@ -8926,6 +9135,7 @@ export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.No
     { name: "AwaitLink", options: { "lattice.options.v1.summary": "Wait until a device has used a link, and has been admitted to all teams", "lattice.options.v1.paired_device": "allow" }, I: AccountLinkRequest, O: LinkedDevice },
     { name: "JoinAccount", options: { "lattice.options.v1.summary": "Make this node a device of the account that has made a link", "lattice.options.v1.paired_device": "deny" }, I: AccountLinkRequest, O: LinkedDevice },
     { name: "RecoverAccount", options: { "lattice.options.v1.summary": "Return to an account and all its teams with the phrase", "lattice.options.v1.paired_device": "deny" }, I: RecoverAccountRequest, O: RecoverAccountReply },
+    { name: "RecoverStores", options: { "lattice.options.v1.summary": "Enter imported root stores with the phrase, and its account if that is among them", "lattice.options.v1.paired_device": "deny" }, I: RecoverStoresRequest, O: RecoverStoresReply },
     { name: "RemoveFromAccount", options: { "lattice.options.v1.summary": "Remove a device from the account and from all teams", "lattice.options.v1.paired_device": "allow" }, I: RemoveFromAccountRequest, O: RemoveFromAccountReply },
     { name: "DeleteAccount", options: { "lattice.options.v1.summary": "Leave all teams, destroy those without other people, and then the account", "lattice.options.v1.paired_device": "deny" }, I: PartingRequest, O: PartingReply },
     { name: "ListTypes", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the available store types; the first is the default", "lattice.options.v1.paired_device": "allow" }, I: ListTypesRequest, O: ListTypesReply },
@@ -8973,7 +9183,7 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "FreeFiles", options: { "lattice.options.v1.summary": "Free unused files now", "lattice.options.v1.paired_device": "allow" }, I: StoreRequest, O: FreeFilesReply },
     { name: "DropFiles", options: { "lattice.options.v1.summary": "Free this node's copies of files that other members hold", "lattice.options.v1.paired_device": "allow" }, I: DropFilesRequest, O: DropFilesReply },
     { name: "CheckFiles", options: { "lattice.options.v1.summary": "Read all files of one store on this node, and fetch damaged ones again", "lattice.options.v1.paired_device": "allow" }, I: StoreRequest, O: CheckFilesReply },
-    { name: "Upgrade", options: { "lattice.options.v1.summary": "Let the store use newer features, which all members must support; cannot be undone", "lattice.options.v1.paired_device": "allow" }, I: UpgradeStoreRequest, O: UpgradeStoreReply },
+    { name: "Upgrade", options: { "lattice.options.v1.summary": "Raise the store to the newest schema of your own store type; cannot be undone", "lattice.options.v1.paired_device": "allow" }, I: UpgradeStoreRequest, O: UpgradeStoreReply },
     { name: "Activity", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List who changed what, latest first", "lattice.options.v1.paired_device": "allow" }, I: ActivityRequest, O: ActivityReply },
     { name: "Holders", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show which members are known to hold a write and its file", "lattice.options.v1.paired_device": "allow" }, I: HoldersRequest, O: HoldersReply },
     { name: "History", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List writes, latest first", "lattice.options.v1.paired_device": "allow" }, I: PageRequest, O: IntentionPage },

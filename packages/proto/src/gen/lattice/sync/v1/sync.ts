@@ -187,7 +187,7 @@ export interface Hello {
      */
     frontierDigest: Uint8Array;
     /**
-     * The highest store level that this node supports. Release 0.1 does not send it.
+     * The highest store level that this node supports.
      *
      * @generated from protobuf field: uint32 level = 5
      */
@@ -199,7 +199,7 @@ export interface Hello {
      */
     schema: number;
     /**
-     * The sender's clock, to detect wrong clocks. Older nodes do not send it.
+     * The sender's clock, to detect wrong clocks.
      *
      * @generated from protobuf field: optional uint64 time_ms = 6 [jstype = JS_NUMBER]
      */
@@ -223,7 +223,7 @@ export interface Hello {
      */
     tree?: boolean;
     /**
-     * The version of the sender's software, to show to people.
+     * The version of the sender's software. Pages of release 0.6 do not send it.
      *
      * @generated from protobuf field: optional string software = 11
      */
@@ -883,11 +883,17 @@ export interface Refused {
      */
     message: string;
     /**
-     * In a session: as in Hello. Software below level 4 does not send it.
+     * In a session: as in Hello.
      *
      * @generated from protobuf field: optional uint32 level = 3
      */
     level?: number;
+    /**
+     * Tells refusals with the same code apart, such as "withdrawn". Release 0.6 does not send it.
+     *
+     * @generated from protobuf field: optional string name = 4
+     */
+    name?: string;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.JoinRequest
@@ -930,7 +936,7 @@ export interface JoinRequest {
      */
     proof?: InviteProof;
     /**
-     * If the sender is a member already, the invite stays unused and changes no role. Older nodes ignore this.
+     * If the sender is a member already, the invite stays unused and changes no role.
      *
      * @generated from protobuf field: optional bool spares_invite = 10
      */
@@ -971,6 +977,12 @@ export interface JoinRequest {
      * @generated from protobuf field: optional bytes passkey_claim = 16
      */
     passkeyClaim?: Uint8Array;
+    /**
+     * As in Hello. Release 0.6 does not send it.
+     *
+     * @generated from protobuf field: optional string software = 17
+     */
+    software?: string;
 }
 /**
  * The intentions with which the key of an invite, or a recovery key, admits a device.
@@ -1203,7 +1215,7 @@ export interface InviteToken {
      */
     expiresMs: bigint;
     /**
-     * Other admins, which can also admit. Release 0.1 ignores this field and the next.
+     * Other admins, which can also admit.
      *
      * @generated from protobuf field: repeated lattice.sync.v1.PeerAddresses admins = 7
      */
@@ -1246,7 +1258,7 @@ export interface InviteToken {
     person?: Uint8Array;
     /**
      * The names of the team and of the inviter's person, for display before the join. Nothing proves them. Readers cut
-     * each to 48 bytes, and drop control and direction characters. Release 0.5 ignores both.
+     * each to 48 bytes, and drop control and direction characters.
      *
      * @generated from protobuf field: optional string team_name = 14
      */
@@ -3619,7 +3631,8 @@ class Refused$Type extends MessageType<Refused> {
         super("lattice.sync.v1.Refused", [
             { no: 1, name: "code", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "message", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "level", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
+            { no: 3, name: "level", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
+            { no: 4, name: "name", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
     create(value?: PartialMessage<Refused>): Refused {
@@ -3644,6 +3657,9 @@ class Refused$Type extends MessageType<Refused> {
                 case /* optional uint32 level */ 3:
                     message.level = reader.uint32();
                     break;
+                case /* optional string name */ 4:
+                    message.name = reader.string();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3665,6 +3681,9 @@ class Refused$Type extends MessageType<Refused> {
         /* optional uint32 level = 3; */
         if (message.level !== undefined)
             writer.tag(3, WireType.Varint).uint32(message.level);
+        /* optional string name = 4; */
+        if (message.name !== undefined)
+            writer.tag(4, WireType.LengthDelimited).string(message.name);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3693,7 +3712,8 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
             { no: 13, name: "recovery_skip", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
             { no: 14, name: "heads", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
             { no: 15, name: "phrase_tag", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
-            { no: 16, name: "passkey_claim", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
+            { no: 16, name: "passkey_claim", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 17, name: "software", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
     create(value?: PartialMessage<JoinRequest>): JoinRequest {
@@ -3758,6 +3778,9 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
                 case /* optional bytes passkey_claim */ 16:
                     message.passkeyClaim = reader.bytes();
                     break;
+                case /* optional string software */ 17:
+                    message.software = reader.string();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3815,6 +3838,9 @@ class JoinRequest$Type extends MessageType<JoinRequest> {
         /* optional bytes passkey_claim = 16; */
         if (message.passkeyClaim !== undefined)
             writer.tag(16, WireType.LengthDelimited).bytes(message.passkeyClaim);
+        /* optional string software = 17; */
+        if (message.software !== undefined)
+            writer.tag(17, WireType.LengthDelimited).string(message.software);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

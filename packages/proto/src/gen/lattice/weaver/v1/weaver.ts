@@ -507,7 +507,7 @@ export interface SetStatus {
      */
     status: Status;
     /**
-     * For an archived root: the genesis hash of the store to which the team has moved. Older releases ignore it.
+     * For an archived root: the genesis hash of the store to which the team has moved.
      *
      * @generated from protobuf field: optional bytes successor = 3
      */

@@ -138,7 +138,7 @@ export interface IRowsClient {
      */
     watch(input: WatchRequest, options?: RpcOptions): ServerStreamingCall<WatchRequest, WatchEvent>;
     /**
-     * Each change comes at least once. Releases before 0.6 lack this.
+     * Each change comes at least once.
      *
      * @generated from protobuf rpc: Changes
      */
@@ -174,13 +174,11 @@ export interface IRowsClient {
      */
     followTotals(input: TotalsRequest, options?: RpcOptions): ServerStreamingCall<TotalsRequest, TotalsEvent>;
     /**
-     * Releases before 0.6 lack this.
-     *
      * @generated from protobuf rpc: FollowUnread
      */
     followUnread(input: UnreadRequest, options?: RpcOptions): ServerStreamingCall<UnreadRequest, UnreadEvent>;
     /**
-     * The same as Write and Follow. Release 0.4 lacks these two, so it refuses a request whose relations it would ignore.
+     * The same as Write and Follow.
      *
      * @generated from protobuf rpc: WriteRelated
      */
@@ -202,8 +200,6 @@ export interface IRowsClient {
      */
     deleteHidden(input: DeleteHiddenRequest, options?: RpcOptions): UnaryCall<DeleteHiddenRequest, DeleteHiddenReply>;
     /**
-     * Releases before 0.6 lack these two.
-     *
      * @generated from protobuf rpc: FollowAccess
      */
     followAccess(input: FollowAccessRequest, options?: RpcOptions): ServerStreamingCall<FollowAccessRequest, AccessEvent>;
@@ -345,7 +341,7 @@ export class RowsClient implements IRowsClient, ServiceInfo {
         return stackIntercept<WatchRequest, WatchEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
-     * Each change comes at least once. Releases before 0.6 lack this.
+     * Each change comes at least once.
      *
      * @generated from protobuf rpc: Changes
      */
@@ -405,8 +401,6 @@ export class RowsClient implements IRowsClient, ServiceInfo {
         return stackIntercept<TotalsRequest, TotalsEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
-     * Releases before 0.6 lack this.
-     *
      * @generated from protobuf rpc: FollowUnread
      */
     followUnread(input: UnreadRequest, options?: RpcOptions): ServerStreamingCall<UnreadRequest, UnreadEvent> {
@@ -414,7 +408,7 @@ export class RowsClient implements IRowsClient, ServiceInfo {
         return stackIntercept<UnreadRequest, UnreadEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
-     * The same as Write and Follow. Release 0.4 lacks these two, so it refuses a request whose relations it would ignore.
+     * The same as Write and Follow.
      *
      * @generated from protobuf rpc: WriteRelated
      */
@@ -451,8 +445,6 @@ export class RowsClient implements IRowsClient, ServiceInfo {
         return stackIntercept<DeleteHiddenRequest, DeleteHiddenReply>("unary", this._transport, method, opt, input);
     }
     /**
-     * Releases before 0.6 lack these two.
-     *
      * @generated from protobuf rpc: FollowAccess
      */
     followAccess(input: FollowAccessRequest, options?: RpcOptions): ServerStreamingCall<FollowAccessRequest, AccessEvent> {

@@ -285,7 +285,7 @@ export interface DeleteRequest {
      */
     id: string;
     /**
-     * Fails with `conflict` if the row exists with another `$version`; see DumpRequest. Releases before 0.6 ignore this.
+     * Fails with `conflict` if the row exists with another `$version`; see DumpRequest.
      *
      * @generated from protobuf field: optional string if_version = 3
      */
@@ -395,19 +395,19 @@ export interface DumpRequest {
      */
     cursor: Uint8Array;
     /**
-     * At most 5000. Releases before 0.6 ignore this, and list all rows.
+     * At most 5000.
      *
      * @generated from protobuf field: repeated string ids = 3
      */
     ids: string[];
     /**
-     * Only the rows that may belong to these lines of a file. Not with `ids`. Releases before 0.6 ignore this too.
+     * Only the rows that may belong to these lines of a file. Not with `ids`.
      *
      * @generated from protobuf field: lattice.rows.v1.Likeness like = 4
      */
     like?: Likeness;
     /**
-     * Adds `$version` to each row, a text that changes whenever the row does. Releases before 0.6 ignore this too.
+     * Adds `$version` to each row, a text that changes whenever the row does.
      *
      * @generated from protobuf field: optional bool versions = 5
      */
@@ -909,7 +909,7 @@ export interface Query {
     defaults: string;
     /**
      * A sort key: a JSON object with `id`, and a value for each field of `order_by`. Only the rows after it are sent. No row
-     * needs to be there. Releases up to 0.5 ignore this field and the next, so check `is_continued` in the result.
+     * needs to be there.
      *
      * @generated from protobuf field: string after = 6
      */
@@ -1104,7 +1104,7 @@ export interface WriteReply {
      */
     undo: Change[];
     /**
-     * Set if rows have changed, but `undo` is empty because of its size. Releases before 0.6 never set this.
+     * Set if rows have changed, but `undo` is empty because of its size.
      *
      * @generated from protobuf field: optional bool is_undo_too_large = 2
      */
@@ -1279,7 +1279,7 @@ export interface Expected {
     digestBelow?: Uint8Array;
     /**
      * From `undo`: an update replaces only this node's own version of a field, and leaves an element that another node has
-     * added. Releases before 0.6 ignore this.
+     * added.
      *
      * @generated from protobuf field: optional bool is_undo = 5
      */
@@ -9186,11 +9186,11 @@ export const Rows = /* @__PURE__ */ new ServiceType("lattice.rows.v1.Rows", [
     { name: "SetPresence", options: { "lattice.options.v1.summary": "For apps: show a value to the members who are online, for 30 seconds" }, I: SetPresenceRequest, O: SetPresenceReply },
     { name: "FollowPresence", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the values of the members who are online" }, I: FollowPresenceRequest, O: PresenceList },
     { name: "Activity", options: { "lattice.options.v1.summary": "For apps: list the latest writes to tables, or to one row" }, I: ActivityRequest, O: ActivityReply },
-    { name: "CountRelated", options: { "lattice.options.v1.summary": "For apps: count, on a node that knows relations" }, I: TotalsRequest, O: CountReply },
+    { name: "CountRelated", options: { "lattice.options.v1.summary": "For apps: count, with relations" }, I: TotalsRequest, O: CountReply },
     { name: "FollowTotals", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow counts and sums of a table" }, I: TotalsRequest, O: TotalsEvent },
     { name: "FollowUnread", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the rows that a person has not read" }, I: UnreadRequest, O: UnreadEvent },
-    { name: "WriteRelated", options: { "lattice.options.v1.summary": "For apps: write, on a node that knows relations" }, I: WriteRequest, O: WriteReply },
-    { name: "FollowRelated", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow, on a node that knows relations" }, I: FollowRequest, O: FollowEvent },
+    { name: "WriteRelated", options: { "lattice.options.v1.summary": "For apps: write, with relations" }, I: WriteRequest, O: WriteReply },
+    { name: "FollowRelated", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow, with relations" }, I: FollowRequest, O: FollowEvent },
     { name: "FollowOrphans", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the visible rows that have lost a parent or are their own ancestors" }, I: FollowOrphansRequest, O: OrphanList },
     { name: "Trash", options: { "lattice.options.v1.summary": "For apps: list the deleted rows of a table" }, I: TrashRequest, O: TrashReply },
     { name: "DeleteHidden", options: { "lattice.options.v1.summary": "For apps: delete the rows that deleted parents hide" }, I: DeleteHiddenRequest, O: DeleteHiddenReply },

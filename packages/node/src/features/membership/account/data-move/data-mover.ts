@@ -1,0 +1,175 @@
+/**
+ * Decides when the data in a team's root moves into its data child (data-child.md). Service.
+ *
+ * That happens when both have opened, and after each change of the root or of the child's notes. A root without data costs
+ * one look at the sizes of its tables.
+ */
+import type { Files } from "@lattice/files";
+import type { Store } from "@lattice/kernel";
+import { bytesKey, equalBytes, type PubKey, type Reason, type StoreId } from "@lattice/model";
+import type { Logged } from "../../../../error-log.ts";
+import type { NodeFeature } from "../../../../feature.ts";
+import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
+import { fetchFiles } from "../../../history/copy/copy-files.ts";
+import { dataChildOf, hasNoData } from "../data-store.ts";
+import { canMove, hasUnmovedData, moveData, type TeamStores } from "./move-data.ts";
+
+interface DataMoverPorts {
+  readonly catalog: StoreCatalog;
+  readonly files: Files | undefined;
+  readonly partialJoins: { isPartial(store: Store): boolean };
+  readonly pruning: { caretakerOf(store: Store): PubKey | undefined };
+  readonly logged: Logged;
+}
+
+const UNMOVED =
+  "some data that Lattice 0.6 has written to this team does not show yet: it appears when an admin's updated node has synced with this one";
+
+export class DataMover implements NodeFeature {
+  readonly #ports: DataMoverPorts;
+  readonly #stopping = new AbortController();
+  /** The stores on which a call has asked for a move. From then on, their events do. */
+  readonly #asked = new WeakSet<Store>();
+  /** The latest move of each root that has not ended. These maps go by the `bytesKey` of a root's id. */
+  readonly #moves = new Map<string, { isQueued: boolean; readonly done: Promise<void> }>();
+  /** The roots to try again at the next tick. */
+  readonly #unfinished = new Map<string, StoreId>();
+  readonly #fetching = new Set<string>();
+  /** The data children that lack data of their root, by the `bytesKey` of their id. */
+  readonly #lacking = new Set<string>();
+
+  constructor(ports: DataMoverPorts) {
+    this.#ports = ports;
+  }
+
+  /** Undefined if a call on this store need not wait. It never waits for other nodes, and never rejects. */
+  whenMoved(store: Store): Promise<void> | undefined {
+    const isFirst = !this.#asked.has(store);
+    if (!isFirst && this.#moves.size === 0) return undefined;
+    this.#asked.add(store);
+    const root = this.#ports.catalog.rootOf(store)?.row.id;
+    if (root !== undefined && isFirst) this.#request(root);
+    return root && this.#moves.get(bytesKey(root))?.done;
+  }
+
+  attach(store: Store): void {
+    if (store.parent === undefined) store.listen({ witnessed: () => this.#request(store.id) });
+  }
+
+  onStarted(): void {
+    for (const store of this.#ports.catalog.open()) if (store.parent === undefined) this.#request(store.id);
+  }
+
+  onSystemChanged(store: Store): void {
+    const root = this.#ports.catalog.rootOf(store);
+    if (root !== undefined) this.#request(root.row.id);
+  }
+
+  /** A join or a return may be complete now. */
+  onSessionSame(): void {
+    this.onTick();
+  }
+
+  onTick(): void {
+    for (const root of [...this.#unfinished.values()]) this.#request(root);
+  }
+
+  warnings(store: Store): Reason[] {
+    return this.#lacking.size > 0 && this.#lacking.has(bytesKey(store.id)) ? [UNMOVED] : [];
+  }
+
+  findings(store: Store): Reason[] {
+    if (store.parent !== undefined) return this.warnings(store);
+    const team = this.#teamWithData(store.id);
+    if (team === undefined) return [];
+    const what = canMove(store.type) ? store.type.notRecreated?.(store.state!.tables) : "data";
+    if (what === undefined) return [];
+    return [
+      `its root store has ${what} that the team does not show: to read that, copy the root store into the team`,
+    ];
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await Promise.all([...this.#moves.values()].map(({ done }) => done));
+  }
+
+  /** Moves never overlap, and all requests during one share the next. */
+  #request(root: StoreId): void {
+    if (this.#stopping.signal.aborted || this.#teamWithData(root) === undefined) return;
+    const key = bytesKey(root);
+    const latest = this.#moves.get(key);
+    if (latest?.isQueued === true) return;
+    const run = async (): Promise<void> => {
+      await latest?.done;
+      move.isQueued = false;
+      const isDone = await this.#move(root).catch((error: unknown) => {
+        if (!this.#stopping.signal.aborted) this.#ports.logged("move the data of a root")(error);
+        return false;
+      });
+      if (isDone) this.#unfinished.delete(key);
+      else this.#unfinished.set(key, root);
+      if (this.#moves.get(key) === move) this.#moves.delete(key);
+    };
+    const move = { isQueued: true, done: run() };
+    this.#moves.set(key, move);
+  }
+
+  /** Resolves with whether only a further change makes another move necessary. */
+  async #move(id: StoreId): Promise<boolean> {
+    const team = this.#teamWithData(id);
+    if (team === undefined || !canMove(team.root.type)) return true;
+    const isDone = await this.#moveOwnShare(team);
+    const { root, child } = team;
+    if (!root.isOpen || !child.isOpen) return isDone;
+    if (hasUnmovedData(team)) this.#lacking.add(bytesKey(child.id));
+    else this.#lacking.delete(bytesKey(child.id));
+    return isDone;
+  }
+
+  /** Moves what the role of this node allows. */
+  async #moveOwnShare(team: TeamStores): Promise<boolean> {
+    const { files, partialJoins, pruning } = this.#ports;
+    const { root, child } = team;
+    if (!child.roster.can(child.author, "write")) return true;
+    // A part of the child may lack the notes of earlier moves.
+    if (partialJoins.isPartial(root) || partialJoins.isPartial(child)) return false;
+    const caretaker = pruning.caretakerOf(child);
+    const isCaretaker = caretaker !== undefined && equalBytes(caretaker, child.author);
+    const outcome = await moveData(team, { files, isCaretaker, signal: this.#stopping.signal });
+    if (outcome === "lacks-files")
+      void this.#fetch(root).catch(this.#ports.logged("fetch the files of a root"));
+    return outcome === "done";
+  }
+
+  /** Calls do not wait for this, because the holder of a file may be offline. */
+  async #fetch(root: Store): Promise<void> {
+    const key = bytesKey(root.id);
+    if (this.#fetching.has(key)) return;
+    const { signal } = this.#stopping;
+    this.#fetching.add(key);
+    try {
+      const lost = await fetchFiles(await this.#ports.files!.of(root), signal);
+      if (lost.length === 0) this.#request(root.id);
+    } catch (error) {
+      if (!signal.aborted && root.isOpen) throw error;
+    } finally {
+      this.#fetching.delete(key);
+    }
+  }
+
+  /** Undefined unless both stores are open, and the root has data. */
+  #teamWithData(id: StoreId): TeamStores | undefined {
+    const { catalog } = this.#ports;
+    const entry = catalog.get(id);
+    const child = entry && dataChildOf(catalog, entry)?.store;
+    const root = entry?.store;
+    if (root?.state === undefined || child?.isOpen !== true || catalog.isDraft(id)) return undefined;
+    const { tables } = root.state;
+    // A state that is being rebuilt does not show its data yet, but the log does.
+    const hasData = root.gate.find("rebuilding")
+      ? !hasNoData(root)
+      : root.type.tables.some((name) => tables.table(name).count() > 0);
+    return hasData ? { root, child } : undefined;
+  }
+}

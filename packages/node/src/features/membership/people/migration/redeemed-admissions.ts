@@ -1,0 +1,38 @@
+/**
+ * Completes the admissions that writers have begun. Below level 3, a writer could let a newcomer in with a `Redeem` op,
+ * but only as a reader. An admin's node then grants the role of the invite.
+ */
+import type { Store } from "@lattice/kernel";
+import { defined, equalBytes, hlcToMs, idTimestamp, type IntentionId, type PubKey } from "@lattice/model";
+import type { weaver } from "@lattice/proto";
+import { Role, type InviteState } from "@lattice/systemstore";
+
+export function redeemedAdmissions(root: Store): weaver.SystemOp["op"][] {
+  return root.system
+    .invites()
+    .filter((invite) => isDue(root, invite))
+    .map(({ usedBy: member, role, secretHash }) => ({
+      oneofKind: "admit",
+      // The empty name leaves the one that the `Redeem` has given.
+      admit: { member, role, secretHash, name: "" },
+    }));
+}
+
+/**
+ * Whether the invite's first user is a reader that should be a writer, and was never revoked. The second user of one token
+ * stays a reader, and so does one whose invite has become invalid. An admin decides about them.
+ */
+function isDue({ system, roster }: Store, invite: InviteState): boolean {
+  const member = invite.usedBy as PubKey;
+  // A redeemed invite is for a reader or a writer, because only admins admit admins. A reader needs no further grant.
+  if (invite.key !== undefined || invite.role !== Role.WRITER || invite.revoked) return false;
+  if (member.length === 0 || roster.roleOf(member) !== Role.READER) return false;
+
+  const { terms, revocations } = defined(system.standingOf(member), "a reader has a standing");
+  const grantId = defined(terms[0], "a member has a grant").id as IntentionId;
+  const op = system.op(grantId)?.op?.op;
+  if (op?.oneofKind !== "redeem" || !equalBytes(op.redeem.secretHash, invite.secretHash)) return false;
+
+  const wasInTime = hlcToMs(idTimestamp(grantId)) < invite.expiresMs;
+  return wasInTime && revocations.length === 0 && roster.can(invite.inviter as PubKey, "admin");
+}

@@ -1,0 +1,107 @@
+/**
+ * Warns of keys that an outsider may have put into a person (people.md §6).
+ *
+ * At level 3 of the protocol, an invite is a key, and becomes the first key of the person who joins with it. So
+ * everybody who has seen the token can admit keys to that person. Level 4 closes that hole, but existing logs must give
+ * the same members as before. So such keys count, and nodes can only warn. `People` shows the warnings among a store's
+ * findings. A key's `terms` are those of its grants that count, the oldest first.
+ */
+import type { Store } from "@lattice/kernel";
+import { isWithinCut } from "@lattice/kernel/internal";
+import {
+  advice,
+  defined,
+  equalBytes,
+  idTimestamp,
+  reason,
+  type IntentionId,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
+import { shortForm } from "@lattice/model/internal/short-form";
+import type { weaver } from "@lattice/proto";
+import { KeyKind, type SystemState } from "@lattice/systemstore";
+import { removalAdvice } from "../rank/seniors.ts";
+import { writeOf } from "../write-of.ts";
+
+export function strangeKeys(root: Store): Reason[] {
+  const { system } = root;
+  const remove = (key: PubKey): Reason =>
+    removalAdvice(root, { targets: [key] }, advice("remove-device", "remove it", shortForm(key)));
+  const phrases = system.recoveryKeys().filter((key) => isPlantedPhrase(root, key));
+  const devices = system.memberKeys().filter((key) => isPlantedDevice(root, key));
+  return [
+    ...phrases.map(
+      (key) =>
+        reason`${system.personName(key) || "a person"} has a recovery phrase ${shortForm(key)} that was not made with its first device, but by somebody who had seen its invite: ${remove(key)}`,
+    ),
+    ...devices.map(
+      (key) =>
+        reason`${system.memberName(key)} comes from a closed invite, and only an admin of another person has let it in: unless ${system.personName(key) || "its person"} knows it, ${remove(key)}`,
+    ),
+  ];
+}
+
+/**
+ * Whether an invite has admitted this recovery key without a device. An honest newcomer admits both in one go: the
+ * device follows the recovery key directly in the invite's chain, and one tick later.
+ */
+function isPlantedPhrase(root: Store, key: PubKey): boolean {
+  const { system } = root;
+  const grant = defined(system.standingOf(key)?.terms[0], "a present recovery key has a grant");
+  const invite = level3InviteOf(system, key);
+  // Only a grant from the invite itself is suspect. If the invite's grant is cut, `grant` is a later one by another
+  // key.
+  if (invite === undefined || !equalBytes(grant.by, invite)) return false;
+
+  const followsGrant = (term: weaver.Term): boolean => {
+    const { storePrev, timestamp } = writeOf(root, term.id).intention;
+    return equalBytes(storePrev, grant.id) && timestamp === idTimestamp(grant.id as IntentionId) + 1n;
+  };
+  // `UNSPECIFIED` is the kind of a device.
+  const isItsDevice = (other: PubKey): boolean =>
+    system.kindOf(other) === KeyKind.UNSPECIFIED && system.standingOf(other)!.terms.some(followsGrant);
+  // The warning compares the key with its person's first device, so a person without a present device gets none.
+  return system.devicesOf(key).length > 0 && !system.keysOf(key).some(isItsDevice);
+}
+
+/**
+ * Whether only admins of other people have given this device its place in its person, and its first admission is
+ * suspect. At level 3, an admin can grant a role to any key that the person's keys have ever admitted, even if that
+ * admission does not count.
+ */
+function isPlantedDevice(root: Store, key: PubKey): boolean {
+  const { system } = root;
+  const person = system.personOf(key);
+  const isOfPerson = (other: Uint8Array): boolean => equalBytes(system.personOf(other as PubKey), person);
+  // The first key of a person is not suspect, and neither is one that another key of that person has given a role.
+  if (equalBytes(person, key) || system.standingOf(key)!.terms.some(({ by }) => isOfPerson(by))) return false;
+
+  // An admin that has used the invite for itself can admit keys to the person, even if that use is cut. So the first
+  // admission is suspect if its author has grants, but none in this person. A grant without a `person` makes the key a
+  // person of its own. An author without any grant that counts shows nothing either way.
+  const admissionId = system.admissionOf(key)!;
+  const admitter = system.op(admissionId)!.author as PubKey;
+  const admitterPeople = system.standingOf(admitter)!.terms.map((term) => term.person ?? admitter);
+  if (admitterPeople.length > 0 && !admitterPeople.some((each) => equalBytes(each, person))) return true;
+
+  const invite = level3InviteOf(system, key);
+  if (invite === undefined) return false;
+  // The first admission is also suspect if the invite's *closing* leaves it out. That is a revocation, whose cut keeps
+  // one use. A closing that keeps none shows nothing if another person wrote it, because its author may not have seen
+  // the honest use. A revocation without a cut is a key giving up its own role, and not a closing.
+  const rejectsDevice = ({ cut, by }: weaver.Revocation): boolean =>
+    cut !== undefined &&
+    (cut.tips.length > 0 || isOfPerson(by)) &&
+    !isWithinCut(root, admissionId, cut.tips as IntentionId[]);
+  return system.standingOf(invite)!.terms.some(({ revocations }) => revocations.some(rejectsDevice));
+}
+
+/**
+ * The invite that has first admitted the key. Undefined if that was another kind of key, or an invite of level 4, which
+ * is a ticket.
+ */
+function level3InviteOf(system: SystemState, key: PubKey): PubKey | undefined {
+  const author = system.op(system.admissionOf(key)!)?.author as PubKey | undefined;
+  return author && system.kindOf(author) === KeyKind.INVITE && !system.isTicket(author) ? author : undefined;
+}

@@ -1,3 +1,0 @@
-export const text = {
-  "~standard": { version: 1, vendor: "test", validate: (value: unknown) => ({ value: String(value) }) },
-} as const;
