@@ -85,7 +85,7 @@ async function makeCertificate(hosts: readonly string[]): Promise<string> {
   const keys = await crypto.subtle.generateKey(ALGORITHM, true, ["sign", "verify"]);
   // The clock of another device may be behind.
   const fromMs = systemClock.now() - DAY_MS;
-  const certificate = await x509.X509CertificateGenerator.createSelfSigned({
+  const fields = {
     name: "CN=Lattice node",
     notBefore: new Date(fromMs),
     notAfter: new Date(fromMs + VALID_MS),
@@ -96,10 +96,12 @@ async function makeCertificate(hosts: readonly string[]): Promise<string> {
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
       new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
       new x509.SubjectAlternativeNameExtension(
-        hosts.map((value) => ({ type: isIP(value) === 0 ? "dns" : "ip", value })),
+        hosts.map((value) => ({ type: isIP(value) === 0 ? "dns" : "ip", value }) as const),
       ),
     ],
-  });
+  };
+  // Loading WebRTC replaces the library's default provider with one that refuses Node's keys.
+  const certificate = await x509.X509CertificateGenerator.createSelfSigned(fields, crypto);
   const key = KeyObject.from(keys.privateKey).export({ type: "pkcs8", format: "pem" });
   return `${certificate.toString("pem")}\n${key.toString()}`;
 }
