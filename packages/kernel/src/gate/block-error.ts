@@ -31,7 +31,7 @@ const NAMES_MAX = 3;
 
 /** Its details have the kind as `block`, and the other fields of the block as text. */
 export function blockError(block: Block): LatticeError {
-  const { kind, message: _, ...fields } = block;
+  const { kind, ...fields } = block;
   const details: Record<string, string> = { block: kind };
   for (const [name, value] of Object.entries(fields))
     if (value !== undefined) details[name] = value instanceof Uint8Array ? toHex(value) : String(value);
@@ -41,7 +41,6 @@ export function blockError(block: Block): LatticeError {
 /** Says in one line what is wrong and what to do; empty without a block. */
 export function blockReason(block: Block | undefined): Reason {
   if (block === undefined) return "";
-  if (block.message !== undefined) return block.message;
   switch (block.kind) {
     case "archived":
       return describeArchived(block);

@@ -4,7 +4,7 @@ import type { PubKey } from "@lattice/model";
 /** Stands for the schema of a write that this thread cannot apply. No schema is that high, so each change of members tries the write again. */
 export const MORE_STACK: number = Infinity;
 
-export type Block = (
+export type Block =
   | Archived
   | NeedsUpdate
   | Rebuilding
@@ -16,11 +16,7 @@ export type Block = (
   | Restored
   | Importing
   | DiskFull
-  | Locked
-) & {
-  /** Only from programs that set a text in the fields that `Replica` had in 0.2. */
-  readonly message?: string;
-};
+  | Locked;
 
 export type BlockOf<Kind extends Block["kind"]> = Extract<Block, { kind: Kind }>;
 
