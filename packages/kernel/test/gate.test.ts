@@ -33,6 +33,7 @@ describe("a gate", () => {
     [RETURNING, "write system-write automatic-write", "unavailable"],
     [{ kind: "not-writer", cause: "reader" }, "write system-write automatic-write", "permission-denied"],
     [{ kind: "leaving" }, "write", "permission-denied"],
+    [{ kind: "shut-out", why: "ann has removed this node" }, "write", "permission-denied"],
     [{ kind: "missing-own-writes", cause: "backup" }, "write system-write automatic-write", "unavailable"],
     [{ kind: "restored" }, "automatic-write", "unavailable"],
     [{ kind: "disk-full", system: undefined }, ""],

@@ -92,7 +92,7 @@ const CASES: readonly Case[] = [
     prepare: async ({ ann, ben }) => {
       await ann.answer("peer revoke ben --yes --wait cara");
       await until(async () => expectRefusal(await ben.run("store sync"), "has removed this node"));
-      await ben.deep.run("put between 1");
+      expectRefusal(await ben.deep.run("put between 1"), "has removed this node");
     },
     act: async (ann) => expect(await ann.answer("peer readmit ben")).toBe("ben: not a member -> writer"),
     check: async ({ ben, cara }) => {

@@ -62,7 +62,7 @@ export function isOutside(node: NodeCore, store: Store): boolean {
   return kind === "left" || kind === "removed";
 }
 
-/** A node accepts the writes of a former member with a warning, which the user of an app would not see. */
+/** Gives apps one problem for each call of a former member, also for those that the store's gate would let pass. */
 export function assertMember(node: NodeCore, store: Store): void {
   const why = node.departures.whyOut(store);
   if (why !== undefined)

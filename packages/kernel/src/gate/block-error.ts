@@ -19,6 +19,7 @@ const CODES: Record<Block["kind"], ErrorCode> = {
   returning: "unavailable",
   "not-writer": "permission-denied",
   leaving: "permission-denied",
+  "shut-out": "permission-denied",
   "has-data-child": "failed-precondition",
   "missing-own-writes": "unavailable",
   restored: "unavailable",
@@ -58,6 +59,8 @@ export function blockReason(block: Block | undefined): Reason {
       return describeNotWriter(block);
     case "leaving":
       return "this node is leaving the store, so it takes no new writes";
+    case "shut-out":
+      return reason`${block.why}; ${advice("ask-readmission", "ask an admin to readmit you")}`;
     case "has-data-child":
       return `the team keeps its data in the child store "${block.child}": write to that child`;
     case "missing-own-writes":

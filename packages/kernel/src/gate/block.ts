@@ -11,6 +11,7 @@ export type Block =
   | Returning
   | NotWriter
   | { readonly kind: "leaving" }
+  | ShutOut
   | HasDataChild
   | MissingOwnWrites
   | Restored
@@ -73,6 +74,13 @@ type NotWriter = { readonly kind: "not-writer" } & (
   | { readonly cause: "reader" | "removed" | "not-admitted" }
   | { readonly cause: "clock-behind" | "admission-ahead"; readonly offsetMs: number }
 );
+
+/** Peers refuse this node as removed. Its log may still show a role, because members send a removed node nothing more. */
+interface ShutOut {
+  readonly kind: "shut-out";
+  /** Says who has removed this node, and who reports that. */
+  readonly why: string;
+}
 
 /** The store is the root of a team that keeps its data in a child store. */
 interface HasDataChild {

@@ -2,9 +2,9 @@
  * Decides whether a store may be used now. Core.
  *
  * Each kind of block has one source: a function that returns the block while it applies. The kernel sets the sources for what
- * a store knows itself, and a node adds `archived`, `returning`, `restored`, `importing`, `leaving`, `has-data-child` and
- * `locked`. The gate keeps no state, so it cannot be out of date, and it asks only the sources that matter for an action.
- * No block stops sync.
+ * a store knows itself, and a node adds `archived`, `returning`, `restored`, `importing`, `leaving`, `shut-out`,
+ * `has-data-child` and `locked`. The gate keeps no state, so it cannot be out of date, and it asks only the sources that
+ * matter for an action. No block stops sync.
  */
 import type { Block, BlockOf } from "./block.ts";
 import { blockError } from "./block-error.ts";
@@ -19,7 +19,7 @@ const STOPPED_BY = {
   read: ["archived", "importing", "needs-update", "rebuilding"],
   /** Accepts the state from before the write that needs newer software. */
   "stale-read": ["archived", "importing", "rebuilding"],
-  write: ["importing", "returning", "not-writer", "leaving", "missing-own-writes"],
+  write: ["importing", "returning", "not-writer", "leaving", "shut-out", "missing-own-writes"],
   /** Adds data or a file, which is also a `write`. A notice, or the empty write of an upgrade, is only a `write`. */
   "add-data": ["has-data-child"],
   /** A node that leaves must still write its step down. */

@@ -122,6 +122,12 @@ describe("a revocation", () => {
     expect(cat.storeWarnings(cat.open("child")).map((each) => say(each))).toEqual([
       expect.stringContaining("ben says that ann has removed this node"),
     ]);
+    for (const name of ["notes", "child"])
+      await expect(put(cat.open(name), "k", "lost")).rejects.toMatchObject({
+        code: "permission-denied",
+        message: expect.stringMatching(/ann has removed this node.*ask an admin to readmit you$/),
+      });
+    expect(await values(cat)).toEqual(["after", "after", "after"]);
   });
 
   it("is remembered by the member across a restart, until a member accepts it again", async () => {
@@ -143,10 +149,12 @@ describe("a revocation", () => {
     expect(told).toEqual({ kind: "removed", text: expect.stringMatching(/^ann has removed this node/) });
     const again = await restartOffline(cat);
     expect(stateAt(again)).toEqual(told);
+    await expect(put(again.open("notes"), "k", "lost")).rejects.toThrow("takes no new writes");
 
     mesh.heal(ann, cat);
     await share(ann, ann.open("notes"), again);
     expect(stateAt(again)).toBeUndefined();
+    await put(again.open("notes"), "k", "back");
     expect(stateAt(await restartOffline(again))).toBeUndefined();
   });
 

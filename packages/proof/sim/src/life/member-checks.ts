@@ -95,7 +95,7 @@ async function assertSameData(team: Team, one: Person, other: Person): Promise<v
 
 /** Its log may lack the removal, but it has heard of it, and says so. */
 function isToldOut({ person }: View): boolean {
-  return person.warnsOf("its new writes do not count");
+  return person.warnsOf("but takes no new writes");
 }
 
 /** A later removal has not seen this one, and has cut it. An admin is told that the member is back. */

@@ -25,7 +25,7 @@ export interface StoreOfType<Client> {
   readonly service: ServiceClass<Client>;
   /** Makes queries read the store as it was then: a date, or milliseconds since 1970. Commands and streams are refused. */
   readonly at?: Date | number | undefined;
-  /** Gets each warning that comes with a reply, for example that this node was removed and its writes do not count. */
+  /** Gets each warning that comes with a reply, for example that this node was removed. */
   readonly onWarning?: ((warning: string) => void) | undefined;
 }
 

@@ -146,7 +146,8 @@ export class Departures implements NodeFeature {
 
   /**
    * Blocks the user's writes in a root that this node leaves, and in its children. That includes a reader: it may be
-   * promoted while its notice is on the way, and nobody would take its writes afterwards.
+   * promoted while its notice is on the way, and nobody would take its writes afterwards. Nobody takes those of a node
+   * that was removed either, so they are blocked too.
    */
   attach(store: Store): void {
     const { catalog } = this.#options;
@@ -154,6 +155,10 @@ export class Departures implements NodeFeature {
       this.#pauses.size > 0 && [...this.#pauses].some(({ only = store }) => only === store);
     const isBlocked = (): boolean => isPaused() || catalog.rootOf(store)?.row.leaving !== undefined;
     store.gate.set("leaving", () => (isBlocked() ? { kind: "leaving" } : undefined));
+    store.gate.set("shut-out", () => {
+      const why = store.isOpen ? this.whyOut(store) : undefined;
+      return why === undefined ? undefined : { kind: "shut-out", why };
+    });
   }
 
   /** Blocks the user's writes in one store or all during `work`, so that none comes between a check and a deletion. */
@@ -351,7 +356,7 @@ export class Departures implements NodeFeature {
     const claim = inLog === undefined ? this.#claims.strongest(root) : undefined;
     const why = inLog ?? claim?.text;
     if (why === undefined) return undefined;
-    const text = `${why}: it keeps its copy, but its new writes do not count`;
+    const text = `${why}: it keeps its copy, but takes no new writes`;
     return {
       kind: "removed",
       text,
