@@ -130,6 +130,8 @@ function eagerSync(table: Table, query: Query<Fields>): Sync["sync"] {
 function onDemandSync(table: Table, query: Query<Fields>): Sync["sync"] {
   if (query.limit !== undefined)
     throw invalid("a collection that loads on demand takes no limit: put it into the live query");
+  // This loads nothing, but makes an invalid query throw in `collectionOptions`.
+  table.query(query);
   return (target) => {
     const feed = new CollectionFeed(target);
     target.markReady();

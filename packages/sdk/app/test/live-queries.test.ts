@@ -17,6 +17,24 @@ describe("a live query", () => {
     expect(live.getSnapshot()).toBe(live.getSnapshot());
   });
 
+  it("refuses an undefined id, ref or list, and ignores other undefined conditions", async () => {
+    const { issues, comments } = await alone();
+    await comments.insert({ issue: await issues.insert({ title: "a" }), text: "b" });
+    for (const [where, field] of [
+      [{ id: undefined }, "id"],
+      [{ issue: undefined }, "issue"],
+      [{ text: { in: undefined } }, "text"],
+      [{ $or: [{ text: "c" }, { issue: undefined }] }, "issue"],
+    ] as const) {
+      const message = `the condition for comments.${field} is undefined`;
+      expect(() => comments.query({ where })).toThrow(message);
+      expect(() => comments.totals({ where })).toThrow(message);
+      await expect(comments.list({ where })).rejects.toThrow(message);
+      await expect(comments.count(where)).rejects.toThrow(message);
+    }
+    expect(await comments.count({ text: undefined, $author: undefined, id: { not: undefined } })).toBe(1);
+  });
+
   it("shows an own write before the call returns, and never takes it away in between", async () => {
     const { ann, issues } = await alone();
     const todo = await watched(issues.query({ where: { status: "todo" } }));

@@ -37,6 +37,13 @@ async function twoMembers() {
 }
 
 describe("a collection of TanStack DB", () => {
+  it.each(["eager", "on-demand"] as const)("refuses an undefined ref in the mode %s", async (syncMode) => {
+    const { ann } = await twoMembers();
+    expect(() => collectionOptions(ann, "comments", { syncMode, where: { issue: undefined } })).toThrow(
+      "the condition for comments.issue is undefined",
+    );
+  });
+
   it("keeps a join and an aggregate current with the writes of another member", async () => {
     const { network, ben, issues, comments } = await twoMembers();
     const joined = createLiveQueryCollection((query) =>

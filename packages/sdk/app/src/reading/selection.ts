@@ -122,6 +122,7 @@ export function requestFieldsOf(
 }
 
 function whereOf(schema: TableSchema, where: object): Where {
+  for (const [name, condition] of Object.entries(where)) checkNamesRows(schema, name, condition);
   const conditions = definedEntriesOf(where).map(([name, condition]) => {
     if (name === "$or") return [name, alternativesOf(schema, condition)];
     if (name === "$author") return [name, authorConditionOf(schema, condition)];
@@ -129,6 +130,18 @@ function whereOf(schema: TableSchema, where: object): Where {
     return [schema.storedField(name), conditionOf(schema, name, condition)];
   });
   return Object.fromEntries(conditions) as Where;
+}
+
+/**
+ * An undefined condition is an unused filter, and is ignored. But an id, a ref and `in` name rows. Ignoring those would
+ * select all rows for a caller that has lost a value, and it may delete them next.
+ */
+function checkNamesRows(schema: TableSchema, name: string, condition: unknown): void {
+  const isId = name === "id" || schema.fields.get(name)?.refersTo !== undefined;
+  const lacks = (operator: string): boolean =>
+    isPlainObject(condition) && operator in condition && condition[operator] === undefined;
+  if (lacks("in") || (isId && (condition === undefined || lacks("has"))))
+    throw invalid(`the condition for ${schema.name}.${name} is undefined: give a value, or leave it out`);
 }
 
 function alternativesOf(schema: TableSchema, list: unknown): Where[] {

@@ -192,7 +192,7 @@ export interface Operators<Value> {
 
 /**
  * Selects rows. Each field takes a value that it must equal, or {@link Operators}. All conditions must hold, and one
- * that is `undefined` is ignored.
+ * that is `undefined` is ignored. An undefined `id`, ref or `in` throws, because it would select all rows.
  */
 export type Where<Own extends Fields> = Conditions<Own> & {
   /** At least one of these must match, so an empty list selects nothing. */
