@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { kvstore, mapOf } from "@lattice/kvstore";
 import { HybridClock, systemClock, systemRandom, utf8 } from "@lattice/model";
@@ -14,6 +14,7 @@ import {
   openStore,
   redateWrites,
   revoke,
+  storePaths,
   syncStores,
   type Store,
 } from "../src/index.ts";
@@ -194,6 +195,28 @@ it("a sync fails while writes are dated ahead, until they are redated", async ()
   await mapOf(phone.methods).set("later", "yes");
   await syncStores(laptop, phone);
   for (const key of ["early", "later"]) expect(await mapOf(laptop.methods).get(key)).toBe("yes");
+});
+
+it.each([
+  ["gone", (path: string) => rmSync(path)],
+  ["empty", (path: string) => writeFileSync(path, "")],
+])("a directory whose log is %s gets no new store, but can become a copy again", async (_, lose) => {
+  await using laptop = await open("laptop");
+  await mapOf(laptop.methods).set("city", "Bern");
+  {
+    await using phone = await open("phone", laptop);
+    await admit(laptop, phone.author);
+    await syncStores(laptop, phone);
+  }
+  const paths = storePaths(join(folder, "phone"));
+  const state = readFileSync(paths.state);
+  lose(paths.log);
+  await expect(open("phone")).rejects.toMatchObject({ code: "corrupt" });
+  expect(readFileSync(paths.state).equals(state)).toBe(true);
+
+  await using phone = await open("phone", laptop);
+  await syncStores(laptop, phone);
+  expect(await mapOf(phone.methods).get("city")).toBe("Bern");
 });
 
 it("an admin cannot make a writer the owner", async () => {

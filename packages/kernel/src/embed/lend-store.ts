@@ -29,6 +29,7 @@ import {
   type DirectoryPlaceOptions,
   type StorePaths,
 } from "./directory-place.ts";
+import { assertLogIsNotLost } from "./assert-log-is-not-lost.ts";
 
 const MARK = "borrowed";
 
@@ -48,6 +49,8 @@ export interface Borrower {
  */
 export async function lendStore(directory: string, borrower: Borrower): Promise<void> {
   const from = storePaths(directory);
+  // A node that has the store already reports the loss itself, and can get the store back.
+  if (borrower.directories().length === 0) assertLogIsNotLost(directory);
   if (!existsSync(from.log)) return;
   const marked = borrower.directories().find(isMarked);
   if (marked !== undefined) {

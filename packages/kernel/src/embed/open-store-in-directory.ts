@@ -8,6 +8,7 @@ import type { Offered } from "../ingest/ingest-context.ts";
 import { directoryPlace } from "./directory-place.ts";
 import { assertNoUnfinishedCopy, finishCopy, markUnfinishedCopy } from "./unfinished-copy.ts";
 import { loadIdentity } from "./identity.ts";
+import { assertLogIsNotLost } from "./assert-log-is-not-lost.ts";
 import {
   assertStoreType,
   belongsToNode,
@@ -32,7 +33,7 @@ export interface OpenStoreOptions<Client> extends Omit<OpenStoreAtOptions<Client
 /**
  * Opens the store in a directory, or creates one if the directory is empty. Throws as `openStoreAt` does, and
  * `failed-precondition` if the directory is unusable, belongs to another kind of program, has an unfinished copy, or has another
- * store than `copyOf`.
+ * store than `copyOf`. Throws `corrupt` if the directory has lost the log of its store.
  *
  * @example
  * ```ts
@@ -62,6 +63,8 @@ export async function openStore<Client>(options: OpenStoreOptions<Client>): Prom
   const { directory, copyOf, random } = options;
   assertNoUnfinishedCopy(directory);
   const place = placeIn(directory, random);
+  // A copy gets its content back with the next sync.
+  if (copyOf === undefined) assertLogIsNotLost(directory);
   const signer = signerIn(directory, options.signer);
   if (copyOf === undefined) return openStoreAt({ ...options, signer, place });
   const { intention, signature } = copyOf.log.at(1);

@@ -175,6 +175,16 @@ test("the empty map that an earlier release has made beside the store is ignored
   expect((await open(folder)).id).toBe(id);
 });
 
+test("a store that has lost its log gets no empty map in its place, and opens when the log is back", async () => {
+  const { directory, store, id } = await kernelMap();
+  await store.close();
+  const aside = join(dataDirectory(), "intentions");
+  renameSync(join(directory, "intentions"), aside);
+  await expect(open(directory)).rejects.toMatchObject({ code: "corrupt" });
+  renameSync(aside, join(directory, "intentions"));
+  expect((await open(directory)).id).toBe(id);
+});
+
 test("a store with a signer of its own needs that identity", async () => {
   const directory = dataDirectory();
   const seed = systemRandom.bytes(32);
