@@ -16,5 +16,7 @@ export const MESSAGE_BYTES_MAX = 48 << 10;
 export const PROOF_WAIT_MS = 10_000;
 /** Idle sessions speak twice a minute. This also leaves time to type a password for `ssh`. */
 export const SILENCE_MS_MAX = 120_000;
+/** A closing store stops sending to the peer of a live sync after this long without progress. */
+export const HAND_ON_STALL_MS = 5_000;
 /** How long a side that has ended waits for the peer to end too. */
 export const LINGER_MS = 2_000;

@@ -2,6 +2,7 @@
 import { clockError, type Store } from "@lattice/kernel";
 import { LatticeError, systemClock, type PubKey } from "@lattice/model";
 import { SyncSession, type SessionEnd, type SyncResult } from "@lattice/sync";
+import { framesFor, handOn } from "./hand-on.ts";
 import { SILENCE_MS_MAX } from "./limits.ts";
 import type { Link } from "./link.ts";
 import { judgePeer, refusalError, unfitError } from "./refusals.ts";
@@ -48,13 +49,12 @@ export async function runSession(store: Store, link: Link, options: SessionOptio
     // Without a node, a session between two checkpoints would wait for ever.
     onHello: () => stop(session.apart && refusalError("not-plain", "the peer")),
   });
-  const running = session.run(link.frames);
-  let isStillSame = false;
+  const running = session.run(mode === "live" ? framesFor(session, link.frames) : link.frames);
   const undo = [
     limitStranger(store, link, session),
     store.listen({ systemChanged: () => stop(store.isOpen ? objection(false) : undefined), failed: stop }),
     store.beforeClose(async () => {
-      isStillSame = error === undefined && session.isSame;
+      if (mode === "live" && !session.isSame) await handOn(session);
       session.close();
       await running;
     }),
@@ -78,7 +78,7 @@ export async function runSession(store: Store, link: Link, options: SessionOptio
   // The peer does not say why it ends, and it may have failed to save what it was sent.
   if (mode === "live" && store.isOpen) error ??= link.error;
   if (error !== undefined) throw error;
-  const same = (mode === "live" ? isStillSame : first?.same === true) && store.history.unsent.isEmpty;
+  const same = (mode === "live" ? session.isSame : first?.same === true) && store.history.unsent.isEmpty;
   return { same, sent: session.sent, received: session.received };
 }
 

@@ -7,7 +7,10 @@ import { runSession } from "./session.ts";
 
 /** Options of `syncStore`. */
 export interface SyncOptions {
-  /** Whether to go on passing new writes in both directions, until this store is closed. Any other end is an error. Default: false. */
+  /**
+   * Whether to go on passing new writes in both directions, until this store is closed. Closing it first sends its
+   * remaining writes. Any other end is an error. Default: false.
+   */
   readonly live?: boolean;
   /** Ends the sync with `cancelled`. */
   readonly signal?: AbortSignal | undefined;

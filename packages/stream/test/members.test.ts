@@ -15,10 +15,11 @@ import {
 import { copiedSnapshot, switchStore, writeSnapshot } from "@lattice/kernel/internal/pruning";
 import { kvstore } from "@lattice/kvstore";
 import { HybridClock, sha256, systemClock, systemRandom } from "@lattice/model";
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { addKey, KeyKind } from "../../../test/harness/stores/add-key.ts";
 import { Device } from "../../../test/harness/stores/device.ts";
-import { authorIn, copyStore, syncStore } from "../src/index.ts";
+import { authorIn, copyStore, serveStore, syncStore } from "../src/index.ts";
+import { HAND_ON_STALL_MS } from "../src/limits.ts";
 import {
   arrival,
   closedAfterTest,
@@ -26,6 +27,7 @@ import {
   memberOf,
   newDirectory,
   original,
+  pipePair,
   put,
   served,
   strangerOf,
@@ -174,11 +176,50 @@ describe("a live sync", () => {
       const expected = {
         signal: { code: "cancelled" },
         server: { code: "unavailable" },
-        client: { peer: idText(office.author), same: false },
+        client: { peer: idText(office.author) },
       }[by];
       expect(await Promise.all(ends)).toMatchObject([expected, expected]);
+      if (by === "client") expect(await get(office, "under way")).toBe("yes");
     },
   );
+
+  async function liveCopy(office: Copy, stream = served(office).stream) {
+    const laptop = await memberOf(office);
+    const end = syncStore(laptop, stream, { live: true });
+    await put(office, "start");
+    await arrival(laptop, "start");
+    return { laptop, end };
+  }
+
+  it.each([false, true])(
+    "sends all writes before its store closes; the peer writes too: %s",
+    async (isBusy) => {
+      const office = await original();
+      const { laptop, end } = await liveCopy(office);
+      // These do not fit into the window of the stream.
+      const keys = Array.from({ length: 20 }, (_, at) => `key ${at}`);
+      await Promise.all(keys.map((key) => put(laptop, key, "x".repeat(500_000))));
+      await Promise.all([put(laptop, "last"), laptop.close(), isBusy && put(office, "meanwhile")]);
+      expect(await get(office, "last")).toBe("yes");
+      expect(await end).toMatchObject({ same: !isBusy });
+    },
+  );
+
+  it("lets its store close if the peer has stalled", async () => {
+    const office = await original();
+    const [stream, other] = pipePair();
+    void serveStore(office, other);
+    const { laptop, end } = await liveCopy(office, stream);
+    other.pause();
+    await put(laptop, "unheard");
+    vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const closing = laptop.close();
+    vi.advanceTimersByTime(2 * HAND_ON_STALL_MS);
+    other.resume();
+    await closing;
+    expect(await end).toMatchObject({ same: false });
+  });
 });
 
 describe("a wrong clock", () => {
