@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { LatticeClient } from "@lattice/rpc";
 import { LatticeError } from "@lattice/model";
 import { parse } from "csv-parse/sync";
-import { afterAll, describe, expect, it, vi } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { ScriptPipeline } from "../src/modes/script-pipeline.ts";
 import { temporaryDirectory, type Result } from "./harness.ts";
 import { RealNode } from "./real-node.ts";
@@ -47,6 +47,19 @@ async function imported(
   });
   return { ...result, entries: await entriesOf(prefix) };
 }
+
+it("an export of keys that leaves out a key with a file fails, and replaces no earlier export", async () => {
+  const prefix = newPrefix();
+  await node.answer(`put ${prefix}small new`);
+  await node.answer(`put ${prefix}large @${fileOf("large", new Uint8Array(600_000))}`);
+  onTestFinished(async () => void (await node.answer(`delete ${prefix}large`)));
+  const path = fileOf("keys.jsonl", "earlier");
+  const line = `store export ${path} --prefix ${prefix} --force`;
+  expect(await node.refusal(line)).toMatch(/1 key with a file is left out\n.*--accept-incomplete/);
+  expect(readFileSync(path, "utf8")).toBe("earlier");
+  expect(await node.refusal(`store export - --format csv --prefix ${prefix}`)).toContain("but incomplete");
+  expect(await node.answer(`${line} --accept-incomplete`)).toContain("exported 1 key");
+});
 
 describe("signed exports", () => {
   const [full, later] = ["full", "later"].map((name) =>

@@ -45,7 +45,7 @@ describeOnScreens("backups and imports", (screen) => {
     const keysOf = (node: Daemon): Promise<string[]> =>
       Promise.all(
         ["team", "diary"].map((store) =>
-          node.answer("store", "export", "-", "--format", "jsonl", "--store", store),
+          node.answer("store", "export", "-", "--format", "jsonl", "--accept-incomplete", "--store", store),
         ),
       );
     await old.start("--web", "0");

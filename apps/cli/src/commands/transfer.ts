@@ -26,7 +26,10 @@ export const transferCommands: readonly Command[] = [
       FORMAT,
       { name: "since", value: "FILE", help: "signed: only what is new since this earlier export" },
       { name: "accept-ahead", help: "signed: export even if unsent writes are dated ahead" },
-      { name: "accept-incomplete", help: "signed: succeed even if the export lacks a child store or a file" },
+      {
+        name: "accept-incomplete",
+        help: "succeed even if the export lacks a child store, a file or its key",
+      },
       { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: only keys that start with TEXT" },
       TABLE,
       {

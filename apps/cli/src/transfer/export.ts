@@ -31,7 +31,7 @@ interface Part {
   readonly data: Uint8Array;
   /** The number of writes, keys or rows up to and including this part. */
   readonly count: number;
-  /** The child stores and files that a signed export lacks, because this node cannot get them. */
+  /** The child stores and files that a signed export lacks, because this node cannot get them, or the keys that a plain one cannot hold. */
   readonly missing?: readonly string[];
 }
 
@@ -84,10 +84,10 @@ async function writeExport(
   async function* counting(): AsyncGenerator<Uint8Array> {
     for await (const { data, count, missing: lacked = [] } of parts) {
       missing.push(...lacked);
-      // An incomplete export is better than none, but must not replace an older one. The first part already says what
-      // is missing, and after an error `writeOutput` leaves the old file as it is.
+      // An incomplete export is better than none, but must not replace an older one.
+      // After an error, `writeOutput` leaves the old file as it is.
       if (lacked.length > 0 && !acceptsIncomplete && existsSync(path))
-        throw incomplete(`the new export would be incomplete, so ${path} stays as it is`);
+        throw incomplete(format, `the new export would be incomplete, so ${path} stays as it is`);
       total.count = count;
       total.bytes += data.length;
       yield data;
@@ -113,7 +113,8 @@ async function writeExport(
   if (format === "lattice" && !isEncrypted)
     output.note("the store is not encrypted, so anybody who has this export can read it");
   // The file stays, but the command fails, so that a script does not take it for a complete backup.
-  if (missing.length > 0 && !acceptsIncomplete) throw incomplete("the export is written, but incomplete");
+  if (missing.length > 0 && !acceptsIncomplete)
+    throw incomplete(format, "the export is written, but incomplete");
 }
 
 async function contentOf(context: Context, args: CommandArguments, format: Format): Promise<Content> {
@@ -128,7 +129,12 @@ async function contentOf(context: Context, args: CommandArguments, format: Forma
     : { parts: tableParts(context, table, { args, format }), noun: "row" };
 }
 
-function incomplete(what: string): LatticeError {
+function incomplete(format: Format, what: string): LatticeError {
+  if (format !== "lattice")
+    return new LatticeError(
+      "failed-precondition",
+      `${what}: make a signed export (.lattice), which contains files, or add --accept-incomplete`,
+    );
   return new LatticeError(
     "unavailable",
     `${what}: export again when this node has all child stores and a holder of each file is online, or add --accept-incomplete`,

@@ -24,7 +24,7 @@ const FORMAT_BY_EXTENSION: Readonly<Record<string, Format>> = {
 
 /** The flags that work only for some formats. `text` names those formats in the error. */
 const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Format[]; text: string }[] = [
-  { flags: ["since", "accept-ahead", "accept-incomplete"], formats: ["lattice"], text: "signed exports" },
+  { flags: ["since", "accept-ahead"], formats: ["lattice"], text: "signed exports" },
   {
     flags: [
       "key",

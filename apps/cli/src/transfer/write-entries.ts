@@ -16,7 +16,7 @@ export async function* keyParts(
   context: Context,
   store: KeyValueStore,
   { args, format }: { args: CommandArguments; format: PlainFormat },
-): AsyncGenerator<{ data: Uint8Array; count: number }> {
+): AsyncGenerator<{ data: Uint8Array; count: number; missing?: readonly string[] }> {
   const delimiter = format === "tsv" ? "\t" : ",";
   // `--bare` leaves cells as they are, even if a spreadsheet would run them as formulas.
   const cellsOf = args.has("bare") ? toFields : (entry: Entry) => guardFormulas(toFields(entry));
@@ -42,10 +42,11 @@ export async function* keyParts(
   }
 
   // `pages` has counted these keys while it left them out.
-  if (store.fileCount > 0)
-    context.output.warn(
-      `${counted(store.fileCount, "key with a file is", "keys with files are")} left out; a signed export (.lattice) contains files`,
-    );
+  if (store.fileCount > 0) {
+    const text = `${counted(store.fileCount, "key with a file is", "keys with files are")} left out`;
+    context.output.warn(text);
+    yield { data: new Uint8Array(), count, missing: [text] };
+  }
   if (conflictCount > 0)
     context.output.warn(
       `${counted(conflictCount, "key has", "keys have")} several versions; the file contains only the one that the store shows`,
