@@ -89,7 +89,7 @@ const LAST_SECTIONS: readonly string[] = [
   "## Scripts and output",
   "",
   "- Quotes and backslashes work as in a shell, and an open quote continues on the next line. `#` starts a comment line. Scripts are UTF-8, or UTF-16 with a byte order mark.",
-  "- Answers go to stdout; notes, warnings and errors to stderr. A terminal shows long values shortened. A list that is cut off says so on stderr, also with `--json`.",
+  "- Answers go to stdout; notes, warnings and errors to stderr. A terminal shows long values shortened. Scripts, pipes and `--json` get whole lists, unless they give a limit or a cursor. A list that is cut off says so on stderr, also with `--json`.",
   "- A stream runs until you stop it. At the prompt it runs in the background. A script ends when its streams have ended.",
   "- Ctrl-C also stops a shell script that runs `lattice`. Without a terminal, nodes, keepers and cluster members ignore SIGHUP.",
   "- The prompt keeps its history and the selected store in the data directory, readable only by their owner. The saved history has no line with the keys or values of a store: only the open prompt remembers those.",

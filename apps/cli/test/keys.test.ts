@@ -44,8 +44,8 @@ test("authors have names in every store type, also in scripts", async () => {
 test("a list that is cut off says so, also with --json, and --all shows the rest", async () => {
   await using node = await openNode(1001);
   const more = "there is more; add --all, or continue with cursor=k/1999";
-  expect((await node.run(["list", "--json"])).err).toBe(`{"warning":"${more}"}\n`);
-  expect((await node.run(["list", "--verbose"])).err).toBe(`note: ${more}\n`);
+  expect((await node.run("list --limit 1000 --json")).err).toBe(`{"warning":"${more}"}\n`);
+  expect((await node.run(["list", "--verbose"], { terminal: "full" })).err).toContain(more);
   const all = await node.run(["list", "--all", "--json"]);
   expect(all.err).toBe("");
   expect(JSON.parse(all.out)).toMatchObject({ entries: { length: 1001 }, next: "" });
@@ -58,6 +58,31 @@ test("a list that is cut off says so, also with --json, and --all shows the rest
     expect((await node.run([...command, "--limit", "1", "--json"])).err).toMatch(/^{"warning":".*--all/);
     expect(await node.run([...command, "--all", "--json"])).toMatchObject({ code: 0, err: "" });
   }
+});
+
+test("a program gets whole lists, unless it asks for a page", async () => {
+  await using node = await openNode(1002);
+  const keyCount = async (line: string, input = ""): Promise<number | undefined> =>
+    (await node.answer(line, { input })).match(/^k\/\d+/gm)?.length;
+  for (const line of ["list", "list-keys", "search v"]) expect(await keyCount(line), line).toBe(1002);
+  expect(await keyCount("-", "count\nlist\nlist\n")).toBe(2 * 1002);
+  expect(await keyCount("list --limit 3")).toBe(3);
+  expect(await keyCount("list --cursor k/1000")).toBe(1000);
+  expect(JSON.parse(await node.answer("list --json"))).toMatchObject({ entries: { length: 1002 }, next: "" });
+
+  await node.answer("-", { input: "put again v\n".repeat(101) });
+  for (const line of ["store activity", "store history", "debug log"]) {
+    expect(await node.run(line), line).toMatchObject({ code: 0, err: "" });
+    expect((await node.run(line, { terminal: "full" })).err, line).toContain("--all");
+  }
+});
+
+test("a script gets all of a long tail of a log, and no more", async () => {
+  await using node = await openNode();
+  const appends = Array.from({ length: 1003 }, (_, at) => `append e${at}\n`).join("");
+  const input = `store create log --type core:logstore\n${appends}read 1002\n`;
+  const contents = (await node.answer("-", { input })).match(/^e\d+(?= )/gm);
+  expect(contents).toEqual(Array.from({ length: 1002 }, (_, at) => `e${at + 1}`));
 });
 
 test("conflicts continues after a partial page, up to its limit", async () => {

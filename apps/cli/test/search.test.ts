@@ -31,9 +31,9 @@ test("search continues after short pages, up to 100 results or with --all to the
     );
     await node.run(["batch", ...writes]);
   }
-  const first = await node.run(["search", "needle"]);
+  const first = await node.run(["search", "needle"], { terminal: "full" });
   expect(first.out.trimEnd().split("\n")).toHaveLength(100);
-  expect(first.err).toBe("note: there is more; add --all, or continue with cursor=c/30\n");
+  expect(first.err).toContain("there is more; add --all, or continue with cursor=c/30\n");
   const all = await node.run(["search", "needle", "--all"]);
   expect([all.out.trimEnd().split("\n").length, all.err]).toEqual([120, ""]);
 });

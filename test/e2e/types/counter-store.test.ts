@@ -13,10 +13,7 @@ it("the counter example lists many counters in pages", async () => {
   const moves = Array.from({ length: 1001 }, (_, at) => `increment c${at} ${at + 1}\n`);
   const script = `store create --root --type example:counter\n${moves.join("")}list\nlist cursor=c998\n`;
   const { code, out, err } = await node.run(["--embedded", "--types", example, "-"], script);
-  expect({ code, err }).toEqual({
-    code: 0,
-    err: "note: there is more; add --all, or continue with cursor=c998\n",
-  });
-  expect(out.split("\n")).toHaveLength(1 + 1000 + 1 + 1 + 1);
+  expect({ code, err }).toEqual({ code: 0, err: "" });
+  expect(out.split("\n")).toHaveLength(1 + 1001 + 1 + 1 + 1);
   expect(out).toMatch(/^c999 +1000\n$/m);
 });

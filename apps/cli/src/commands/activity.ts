@@ -36,7 +36,7 @@ async function listActivity(context: Context, args: CommandArguments): Promise<v
   const isComplete = "since" in since;
   if (isComplete && args.value("limit") !== undefined)
     throw new UsageError("--since with a position lists every change; leave out --limit");
-  const limit = isComplete ? 0 : limitOf(args);
+  const limit = isComplete ? 0 : limitOf(context, args);
   const key = args.value("key") ?? "";
   const request = {
     store: storeKey(await context.store()),

@@ -20,7 +20,7 @@ export const debugCommands: readonly Command[] = [
     group: "debug",
     summary: "Show the log in the order in which this node accepted it",
     flags: LIMIT_FLAGS,
-    run: (context, args) => showPages(context, { list: "log", limit: limitOf(args) }),
+    run: (context, args) => showPages(context, { list: "log", limit: limitOf(context, args) }),
   },
   {
     path: ["debug", "intention"],
@@ -41,7 +41,7 @@ export const debugCommands: readonly Command[] = [
     group: "debug",
     summary: "List writes that are held back, and why",
     flags: LIMIT_FLAGS,
-    run: (context, args) => showPages(context, { list: "floating", limit: limitOf(args) }),
+    run: (context, args) => showPages(context, { list: "floating", limit: limitOf(context, args) }),
   },
   {
     path: ["debug", "forks"],

@@ -197,7 +197,7 @@ export const storeCommands: readonly Command[] = [
     summary: "Draw the history of the store, latest first",
     flags: LIMIT_FLAGS,
     async run(context, args) {
-      const limit = limitOf(args);
+      const limit = limitOf(context, args);
       const client = await context.client();
       const store = storeKey(await context.store());
       const fetchPage = (page: { limit: number; cursor: Uint8Array }) =>

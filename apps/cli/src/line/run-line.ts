@@ -36,7 +36,14 @@ import { bytesFormOf, LINE_FLAGS } from "./invocation.ts";
 import { chooseVariant, methodFlagsOf } from "./method-flags.ts";
 import { rejectSecretAsCommand } from "./pasted-secrets.ts";
 import { teamAsStore } from "./team-flag.ts";
-import { callForPages, moreText, type Answer, type PageCall } from "../session/method-pages.ts";
+import { isAtTerminal } from "../terminal/at-terminal.ts";
+import {
+  asksForWholeList,
+  callForPages,
+  moreText,
+  type Answer,
+  type PageCall,
+} from "../session/method-pages.ts";
 import { isSearch, runSearch } from "../session/search.ts";
 import { Output } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
@@ -335,7 +342,8 @@ async function send(
   const pages: PageCall = {
     method,
     message,
-    wantsAll,
+    // A program does not read the note that there is more, so it would take the first page for the whole list.
+    wantsAll: wantsAll || (!isAtTerminal(context) && asksForWholeList(method, message)),
     send: (page) =>
       atMs === undefined
         ? client.dynamic.call({ ...request, message: page }, { signal })

@@ -9,7 +9,7 @@ import type { daemon } from "@lattice/proto";
 import { AuthorNames } from "../session/author-names.ts";
 import { firstWords } from "../commands/registry.ts";
 import { needsJsonFields } from "../session/json-fields.ts";
-import { hasPartialPages } from "../session/method-pages.ts";
+import { isPaged } from "../session/method-pages.ts";
 import { Output } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
 import { showAnswer } from "../line/run-line.ts";
@@ -98,7 +98,7 @@ export class ScriptPipeline {
       const [name, ...all] = tokenize(text);
       if (name === undefined) return "empty";
       const method = this.#commandWords.has(name) ? undefined : this.#session.knownMethods?.get(name);
-      if (method === undefined || method.kind === "stream" || hasPartialPages(method)) return "alone";
+      if (method === undefined || method.kind === "stream" || isPaged(method)) return "alone";
       const end = all.includes("--") ? all.indexOf("--") : all.length;
       const words = all.slice(0, end);
       if (hasInvalidBytes(text) || words.some((word) => FLAG_OR_FILE.test(word))) return "alone";

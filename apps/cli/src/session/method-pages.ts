@@ -13,6 +13,8 @@ const JOINED_BYTES_MAX = 256 << 20;
 
 const ALL_FLAG: Flag = { name: "all", help: "show all pages, not only the first" };
 
+const PAGE_FIELDS: ReadonlySet<string> = new Set(["limit", "cursor"]);
+
 export interface Answer {
   readonly reply: object;
   readonly warnings: readonly string[];
@@ -34,8 +36,15 @@ export function pageFlagsOf(method: StoreMethod): readonly Flag[] {
   return isPaged(method) && !method.request.fields.some(({ name }) => name === "all") ? [ALL_FLAG] : [];
 }
 
+/** Whether a request asks for a whole list, because it has neither a limit nor a cursor. */
+export function asksForWholeList(method: StoreMethod, message: Uint8Array): boolean {
+  if (pageFlagsOf(method).length === 0) return false;
+  const request = method.request.fromBinary(message);
+  return !method.request.fields.some((field) => PAGE_FIELDS.has(field.name) && isPopulated(request, field));
+}
+
 /** Whether a page can end before its limit, so that it may take several calls to fill it. */
-export function hasPartialPages(method: StoreMethod): boolean {
+function hasPartialPages(method: StoreMethod): boolean {
   return isPaged(method) && method.reply.fields.some((field) => field.name === "partial" && isMark(field));
 }
 
@@ -76,7 +85,7 @@ export async function callForPages({ method, message, wantsAll, send, onPage }: 
   }
 }
 
-function isPaged({ kind, request, reply }: StoreMethod): boolean {
+export function isPaged({ kind, request, reply }: StoreMethod): boolean {
   return kind === "query" && hasBytes(request, "cursor") && hasBytes(reply, "next");
 }
 
@@ -87,6 +96,6 @@ function hasBytes({ fields }: MessageType, name: string): boolean {
 function tooLong(): LatticeError {
   return new LatticeError(
     "too-large",
-    `the whole list has more than ${sizeText(JOINED_BYTES_MAX)}: ask for less, or read it page by page with cursor=`,
+    `the whole list has more than ${sizeText(JOINED_BYTES_MAX)}: ask for less, or read it page by page with --limit and --cursor`,
   );
 }
