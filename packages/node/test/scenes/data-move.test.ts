@@ -221,6 +221,25 @@ describe("keys in a root", () => {
     await ann.node.copyStore(ann.node.open("team"), { name: "copy" });
     expect(await keysAt(ann, "copy")).toEqual({ kept: "1" });
   });
+
+  scene("do not come back in a copy while others wait for their move", async (mesh, ann, ben, cara, dan) => {
+    await set(inRoot(dan), { changed: "1", deleted: "1" });
+    await mesh.pass(SYNC_MS);
+    await set(inChild(ann), { changed: "2", deleted: undefined });
+    await mesh.pass(SYNC_MS);
+    await Promise.all([ann.stop(), ben.stop(), cara.stop()]);
+    await set(inRoot(dan), { unmoved: "1" });
+    const root = dan.node.open("team");
+    await expect(dan.node.copyStore(root, { name: "refused" })).rejects.toThrow("Lattice 0.6 has written");
+    await dan.node.copyStore(root, { name: "incomplete", acceptIncomplete: true });
+    await dan.start();
+    expect(await keysAt(dan, "incomplete")).toEqual({ changed: "2" });
+
+    await ann.start();
+    await mesh.pass(SYNC_MS);
+    await dan.node.copyStore(dan.node.open("team"), { name: "copy" });
+    expect(await keysAt(dan, "copy")).toEqual({ changed: "2", unmoved: "1" });
+  });
 });
 
 describe("rows in a root", () => {

@@ -24,7 +24,7 @@ import { checkStoreName } from "../../../stores/store-name.ts";
 import type { FillTeam } from "../../secrecy/keepers/team-founder.ts";
 import { copyHistory, copyState, StateChanged, type Rewrite } from "./copy-content.ts";
 import { copyFiles, fetchFiles, recodeFiles } from "./copy-files.ts";
-import { isMovedInto } from "./move-notes.ts";
+import { hasMovedInto, hasUnmovedData } from "./move-notes.ts";
 import { CopyReport } from "./copy-report.ts";
 
 export interface CopyRequest {
@@ -229,7 +229,13 @@ class Copier {
     const { store: from, path, children } = original;
     const { files } = this.#options;
     // The child has this data, and its users may have changed it since. The copy would move it once more.
-    const isMoved = children.some(({ store }) => isMovedInto(from, store));
+    const dataChild = children.find(({ store }) => hasMovedInto(from, store))?.store;
+    const isMoved = dataChild !== undefined;
+    if (isMoved && hasUnmovedData(from, dataChild))
+      this.#report.lack({
+        what: `some data that Lattice 0.6 has written to "${path}"`,
+        remedy: reason`${advice("retry", "try again")} when an admin's updated node has synced with this one`,
+      });
     const both = isMoved
       ? undefined
       : from.type.files && files && { source: await files.of(from), target: await files.of(to) };

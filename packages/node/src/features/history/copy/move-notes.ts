@@ -17,6 +17,7 @@ import {
 import { weaver } from "@lattice/proto";
 import { MoveOp, type MoveNote, type WriteRun } from "@lattice/proto/move";
 import { mayAdminister, mayWrite } from "@lattice/systemstore";
+import { payloadOf } from "./copy-content.ts";
 
 export type RootWrite = Pick<Intention, "id" | "author" | "seq">;
 
@@ -158,14 +159,17 @@ function indexOfSeq(chain: readonly RootWrite[], seq: number): number {
   return low;
 }
 
-/** Whether `child` is a data child that has got all data of `root`, and there was some. */
-export function isMovedInto(root: Store, child: Store): boolean {
-  if (root.parent !== undefined || !Iterator.from(child.system.ops()).some(({ op }) => moveNoteIn(op)))
-    return false;
+/** Whether `child` is a data child into which some data of `root` has moved. */
+export function hasMovedInto(root: Store, child: Store): boolean {
+  return root.parent === undefined && Iterator.from(child.system.ops()).some(({ op }) => moveNoteIn(op));
+}
+
+/** Whether the root has data that no node has moved yet, such as that of others on the node of a reader. */
+export function hasUnmovedData(root: Store, child: Store): boolean {
   const notes = new MoveNotes(root, child);
-  return notes.writes.every(
-    ({ id }) => notes.movesOf(id).length > 0 || root.state?.poisonReason(id) !== undefined,
-  );
+  const isData = (id: IntentionId): boolean =>
+    payloadOf(root, root.history.local.get(id)!.intention) !== undefined;
+  return notes.writes.some(({ id }) => notes.movesOf(id).length === 0 && isData(id));
 }
 
 /** Undefined for any other op. */

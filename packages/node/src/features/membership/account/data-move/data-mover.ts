@@ -11,8 +11,9 @@ import type { Logged } from "../../../../error-log.ts";
 import type { NodeFeature } from "../../../../feature.ts";
 import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 import { fetchFiles } from "../../../history/copy/copy-files.ts";
+import { hasUnmovedData } from "../../../history/copy/move-notes.ts";
 import { dataChildOf, hasNoData } from "../data-store.ts";
-import { canMove, hasUnmovedData, moveData, type TeamStores } from "./move-data.ts";
+import { canMove, moveData, type TeamStores } from "./move-data.ts";
 
 interface DataMoverPorts {
   readonly catalog: StoreCatalog;
@@ -122,7 +123,7 @@ export class DataMover implements NodeFeature {
     const isDone = await this.#moveOwnShare(team);
     const { root, child } = team;
     if (!root.isOpen || !child.isOpen) return isDone;
-    if (hasUnmovedData(team)) this.#lacking.add(bytesKey(child.id));
+    if (hasUnmovedData(root, child)) this.#lacking.add(bytesKey(child.id));
     else this.#lacking.delete(bytesKey(child.id));
     return isDone;
   }

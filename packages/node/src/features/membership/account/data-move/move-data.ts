@@ -75,15 +75,6 @@ export async function moveData(team: TeamStores, options: MoveOptions): Promise<
   return steps.some(lacksFile) ? "lacks-files" : "blocked";
 }
 
-/** Whether the root has data that no node has moved yet, such as that of others on the node of a reader. */
-export function hasUnmovedData({ root, child }: TeamStores): boolean {
-  const notes = new MoveNotes(root, child);
-  const isData = ({ id }: RootWrite): boolean =>
-    payloadOf(root, root.history.local.get(id)!.intention) !== undefined;
-  const cut = cutWritesOf(root);
-  return notes.writes.some((write) => kindOf(write, notes, cut) === "due" && isData(write));
-}
-
 function cutWritesOf(root: Store): Set<string> {
   return new Set(Iterator.from(stateOf(root).cutWrites()?.ids() ?? []).map(bytesKey));
 }
