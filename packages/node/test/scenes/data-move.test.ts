@@ -115,23 +115,28 @@ describe("keys in a root", () => {
   });
 
   scene(
-    "move at a writer's first read without an admin, but only its own",
+    "move at a writer's first read without an admin, also those of others",
     async (mesh, ann, ben, cara, dan) => {
       await Promise.all([ann.stop(), ben.stop()]);
-      await set(inRoot(dan), { dans: "1" });
-      await mesh.pass(SYNC_MS);
       childOf(cara).gate.set("leaving", () => ({ kind: "leaving" }));
-      await set(inRoot(cara), { caras: "1" });
+      await set(inRoot(cara), { caras: "1", shared: "cara" });
+      await mesh.pass(SYNC_MS);
+      await set(inRoot(dan), { shared: "dan", changed: "1", deleted: "1" });
+      await mesh.pass(SYNC_MS);
       expect(await keysAt(cara)).toEqual({});
       await cara.start();
-      expect(await keysAt(cara)).toEqual({ caras: "1" });
-      const warnings = () => [...cara.node.storeWarnings(childOf(cara)), ...warningsOf(cara)];
-      const unmoved = expect.stringContaining("does not show yet");
-      expect(warnings()).toEqual([unmoved, unmoved]);
+      expect(await keysAt(cara)).toEqual({ caras: "1", shared: "dan", changed: "1", deleted: "1" });
+      expect(warningsOf(cara)).toEqual([]);
+
+      // The admin gets the writes of the root first, and moves them once more.
+      await set(inChild(cara), { changed: "2", deleted: undefined });
+      mesh.cut(cara, ann, dan);
       await ann.start();
       await mesh.pass(SYNC_MS);
-      expect(await keysAt(cara)).toEqual({ caras: "1", dans: "1" });
-      expect(warnings()).toEqual([]);
+      mesh.heal(cara, ann, dan);
+      await mesh.pass(3 * SYNC_MS);
+      for (const device of [ann, cara])
+        expect(await keysAt(device)).toEqual({ caras: "1", shared: "dan", changed: "2" });
     },
   );
 
@@ -295,6 +300,29 @@ describe("rows in a root", () => {
       await inRoot<RowsClient>(dan).delete({ table, id: "later" });
       await mesh.pass(SYNC_MS);
       for (const device of [ann, ben]) expect(await rowsAt(device)).toEqual({ both, changed });
+    },
+    { type: rows },
+  );
+
+  scene(
+    "move at a writer's first read without an admin, but only its own",
+    async (mesh, ann, ben, cara, dan) => {
+      await Promise.all([ann.stop(), ben.stop()]);
+      await insert(inRoot(dan), "dans", {});
+      await mesh.pass(SYNC_MS);
+      childOf(cara).gate.set("leaving", () => ({ kind: "leaving" }));
+      await insert(inRoot(cara), "caras", {});
+      await expect(rowsAt(cara)).rejects.toThrow("there is no table");
+      await cara.start();
+      await cara.node.firstSync(childOf(cara));
+      expect(await rowsAt(cara)).toEqual({ caras: {} });
+      const warnings = () => [...cara.node.storeWarnings(childOf(cara)), ...warningsOf(cara)];
+      const unmoved = expect.stringContaining("does not show yet");
+      expect(warnings()).toEqual([unmoved, unmoved]);
+      await ann.start();
+      await mesh.pass(SYNC_MS);
+      expect(await rowsAt(cara)).toEqual({ caras: {}, dans: {} });
+      expect(warnings()).toEqual([]);
     },
     { type: rows },
   );

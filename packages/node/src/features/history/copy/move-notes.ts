@@ -16,6 +16,7 @@ import {
 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import { MoveOp, type MoveNote, type WriteRun } from "@lattice/proto/move";
+import type { StoreType } from "@lattice/store";
 import { mayAdminister, mayWrite } from "@lattice/systemstore";
 import { payloadOf } from "./copy-content.ts";
 
@@ -59,7 +60,8 @@ export class MoveNotes {
       const role = note && roleAtWrite(child, { id, author });
       if (note === undefined || role === undefined || !mayWrite(role)) continue;
       // Otherwise a writer could keep the rows of others from moving.
-      const counts = (run: WriteRun): boolean => mayAdminister(role) || equalBytes(run.author, author);
+      const movesAll = mayAdminister(role) || writersMoveAll(root.type);
+      const counts = (run: WriteRun): boolean => movesAll || equalBytes(run.author, author);
       const moved = note.moved.filter(counts);
       for (const write of note.takenBack.filter(counts).flatMap((run) => this.#writesIn(run))) {
         this.#moves.delete(bytesKey(write.id));
@@ -157,6 +159,11 @@ function indexOfSeq(chain: readonly RootWrite[], seq: number): number {
     else high = middle;
   }
   return low;
+}
+
+/** In a type that merges and has no write rules, a writer can replace any value anyway. So moving it needs no further right. */
+export function writersMoveAll({ loadMove, allows }: StoreType): boolean {
+  return loadMove !== undefined && allows === undefined;
 }
 
 /** Whether `child` is a data child into which some data of `root` has moved. */

@@ -18,7 +18,7 @@ import {
 import type { MovedOp, MovePlan, PlanMove, StoreType } from "@lattice/store";
 import { payloadOf, whenKeyed, type Rewrite } from "../../../history/copy/copy-content.ts";
 import { recodeEach, rewriteOf, type NewHashes } from "../../../history/copy/copy-files.ts";
-import { MoveNotes, type RootWrite } from "../../../history/copy/move-notes.ts";
+import { MoveNotes, writersMoveAll, type RootWrite } from "../../../history/copy/move-notes.ts";
 
 export interface TeamStores {
   readonly root: Store;
@@ -114,10 +114,10 @@ function cutPayloadOf({ type }: Store, intention: Intention): object | undefined
   return plain && decodePayload(type, plain, "drop");
 }
 
-/** A writer moves only its own writes, and only those that its role allows now. */
+/** In a type with write rules, a writer moves only its own writes, and only those that its role allows now. */
 function mayMove({ child }: TeamStores, op: Intention & { readonly payload: object }): boolean {
   const { roster, author, type } = child;
-  if (roster.can(author, "admin")) return true;
+  if (roster.can(author, "admin") || writersMoveAll(type)) return true;
   return (
     equalBytes(op.author, author) &&
     type.allows?.({ ...op, role: "writer", people: [roster.person] }) !== false
