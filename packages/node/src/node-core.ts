@@ -162,6 +162,9 @@ export class NodeCore implements AsyncDisposable {
     return this.#parts.partialJoins.whenWhole(store);
   }
 
+  /** After an erasure, throws if the team's root still has data. Only a node looks into a root; see `DataMover`. */
+  assertErased(_store: Store): void {}
+
   /** Whether a program's run has reached none of the peers of a root. A page stays open, and hears of what it has missed later. */
   hasMissedPeers(_root: Store): boolean {
     return false;

@@ -192,6 +192,10 @@ export class Node extends NodeCore {
     return synced?.then(() => this.#dataMover.whenMoved(store)) ?? this.#dataMover.whenMoved(store);
   }
 
+  override assertErased(store: Store): void {
+    this.#dataMover.assertErased(store);
+  }
+
   override hasMissedPeers(root: Store): boolean {
     const { options, membership } = this.#parts;
     return (

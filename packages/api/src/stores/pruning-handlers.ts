@@ -29,6 +29,7 @@ export function pruningHandlers(node: Node): PruningHandlers {
       const opened = node.open(store);
       const before = key && deleting(opened, key);
       const erased = await node.pruning.erase(opened, { before, force, signal });
+      node.assertErased(erased.store);
       return { ...toWindow(node, erased.store)!, warnings: erased.warnings };
     },
     keepArchives: async ({ store, keepMs, forever }) => {

@@ -84,8 +84,11 @@ function plainHandlers(host: Host): Handlers {
   const prune: Handlers["prune"] = once(async (request, signal) => {
     const { store, ...choices } = writable(request);
     const data = await openedData(host, store);
-    if (choices.isErasure)
-      return { warnings: (await node.pruning.erase(data, { ...choices, signal })).warnings };
+    if (choices.isErasure) {
+      const { warnings } = await node.pruning.erase(data, { ...choices, signal });
+      node.assertErased(data);
+      return { warnings };
+    }
     await node.pruning.prune(data, { ...choices, signal });
     return undefined;
   });

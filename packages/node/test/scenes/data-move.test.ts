@@ -218,6 +218,14 @@ describe("keys in a root", () => {
     { isEncrypted: true },
   );
 
+  scene("make an erasure fail, because the root keeps them", async (mesh, ann, _ben, _cara, dan) => {
+    await set(inRoot(dan), { kept: "1", secret: "1" });
+    await mesh.pass(SYNC_MS);
+    const erasing = ann.client.store.erase({ ...TEAM, key: utf8("secret") });
+    await expect(erasing).rejects.toThrow("the past is erased, except for the data that Lattice 0.6");
+    expect(await keysAt(ann)).toEqual({ kept: "1" });
+  });
+
   scene("do not come back in a copy of the team", async (mesh, ann, _ben, _cara, dan) => {
     await set(inRoot(dan), { kept: "1", deleted: "1" });
     await mesh.pass(SYNC_MS);

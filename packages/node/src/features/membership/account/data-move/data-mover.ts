@@ -6,7 +6,16 @@
  */
 import type { Files } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
-import { bytesKey, equalBytes, type PubKey, type Reason, type StoreId } from "@lattice/model";
+import {
+  advice,
+  bytesKey,
+  equalBytes,
+  LatticeError,
+  reason,
+  type PubKey,
+  type Reason,
+  type StoreId,
+} from "@lattice/model";
 import type { Logged } from "../../../../error-log.ts";
 import type { NodeFeature } from "../../../../feature.ts";
 import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
@@ -88,6 +97,17 @@ export class DataMover implements NodeFeature {
     return [
       `its root store has ${what} that the team does not show: to read that, copy the root store into the team`,
     ];
+  }
+
+  /** Throws if the store is a data child whose root has data. A root has no window, so no erasure reaches that. */
+  assertErased(store: Store): void {
+    const root = this.#ports.catalog.rootOf(store);
+    const team = root && this.#teamWithData(root.row.id);
+    if (team === undefined || !equalBytes(team.child.id, store.id)) return;
+    throw new LatticeError(
+      "failed-precondition",
+      reason`the past is erased, except for the data that Lattice 0.6 has written beside the team's own, which all members keep: to be rid of that too, leave this team behind, and ${advice("copy-store", "make your own copy of it")}`,
+    );
   }
 
   async stop(): Promise<void> {
