@@ -192,6 +192,11 @@ export class Node extends NodeCore {
     return synced?.then(() => this.#dataMover.whenMoved(store)) ?? this.#dataMover.whenMoved(store);
   }
 
+  /** Whether a team's root has data that only a copy of that root can show. */
+  hasImmovableData(root: Store): boolean {
+    return this.#dataMover.hasImmovableData(root);
+  }
+
   override assertErased(store: Store): void {
     this.#dataMover.assertErased(store);
   }

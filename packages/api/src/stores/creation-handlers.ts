@@ -33,8 +33,10 @@ export function creationHandlers(node: Node): Pick<Handlers<StoreServiceClient>,
       { signal },
     ) => {
       const top = node.open(store);
-      // A child has no members of its own, so a copy below another store takes only the data of a team.
-      const original = parent === "" ? top : openData(node, store);
+      // A child has no members of its own, so a copy below another store takes only the data of a team. But data that
+      // stays in a root can only be read in a copy of that root, which the team's warning asks for.
+      const takesRoot = parent === "" || (node.open(parent) === top && node.hasImmovableData(top));
+      const original = takesRoot ? top : openData(node, store);
       const hasOtherChildren = node.familyOf(top).open.length > node.familyOf(original).open.length + 1;
       const account =
         parent === "" && (inAccount === true || node.hasAccount) ? await node.account() : undefined;

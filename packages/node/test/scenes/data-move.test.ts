@@ -410,9 +410,9 @@ describe("other data in a root", () => {
       await inRoot<CountersClient>(dan).add({ name: "n", amount: 3n });
       await mesh.pass(SYNC_MS);
       expect(warningsOf(ann).join()).toContain("its root store has data that the team does not show");
-      const root = ann.node.open("team");
-      const { store } = await ann.node.copyStore(root, { name: "old", parent: root });
-      expect(await (store!.methods as Methods<CountersClient>).get({ name: "n" })).toEqual({ value: 3n });
+      await ann.client.store.copy({ ...TEAM, name: "old", parent: "team" });
+      const copied = ann.node.open("team/old").methods as Methods<CountersClient>;
+      expect(await copied.get({ name: "n" })).toEqual({ value: 3n });
     },
     { type: counter },
   );

@@ -99,6 +99,11 @@ export class DataMover implements NodeFeature {
     ];
   }
 
+  /** Whether a root has data of a type that no node can move. */
+  hasImmovableData(root: Store): boolean {
+    return !canMove(root.type) && this.#teamWithData(root.id) !== undefined;
+  }
+
   /** Throws if the store is a data child whose root has data. A root has no window, so no erasure reaches that. */
   assertErased(store: Store): void {
     const root = this.#ports.catalog.rootOf(store);
