@@ -14,7 +14,8 @@ const NAME_CHARS_MAX = 40;
 
 /** Such as `some writes in "team" and 2 files in "team/photos" (cat, dog)`. Names every store. */
 export function risksText(risks: readonly Risk[]): string {
-  const texts = risks.map(riskText);
+  // A team and the child with its data have the same path.
+  const texts = [...new Set(risks.map(riskText))];
   return texts.length < 2 ? texts.join("") : `${texts.slice(0, -1).join(", ")} and ${texts.at(-1)}`;
 }
 
