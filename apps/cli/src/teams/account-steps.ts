@@ -246,7 +246,7 @@ export async function deleteAccount(context: Context, args: CommandArguments): P
   assertConfirmed(
     args,
     isEnded
-      ? "this device deletes its copies of the account and of the teams that it is out of, with any writes that only it has; other devices keep theirs"
+      ? "this device deletes its copies of the account and of the teams that it is out of; other devices keep theirs"
       : "you leave all teams, and those without other people are destroyed with all their data",
   );
   const reply = await withPhrase(context, args, (given) =>

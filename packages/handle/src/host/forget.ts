@@ -42,9 +42,9 @@ export async function forgetAll(host: Host, request: SignOutRequest, signal: Abo
         hasBegun = true;
         return force ? undefined : await account.stepDown();
       }
-      // Nobody confirms a copy for a former member, and the person has given this one up already.
-      const isGivenUp = root.store !== undefined && account.hasLeft(root.store);
-      await release(host, root, { force: force || isGivenUp, beforeRemoval: () => releaseAll(others) });
+      // Nobody confirms a copy for a former member, so the account judges by what members have confirmed earlier.
+      const isGivenUp = force || (root.store !== undefined && (await account.isGivenUp(root.store)));
+      await release(host, root, { force: isGivenUp, beforeRemoval: () => releaseAll(others) });
     };
     try {
       await account.whileSigningOut(async () => {

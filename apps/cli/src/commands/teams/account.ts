@@ -154,7 +154,7 @@ export const accountCommands: readonly Command[] = [
       WITHOUT_PHRASE_FLAG,
       {
         name: "force",
-        help: "go on even if a team is unreachable, or only another device may hold something",
+        help: "go on even if a team is unreachable, or only one of your devices may hold something",
       },
     ],
     run: async (context, args) => (await load()).deleteAccount(context, args),

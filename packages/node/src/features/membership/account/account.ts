@@ -43,7 +43,7 @@ import { AccountTasks } from "./background/account-tasks.ts";
 import { ensureAccount } from "./ensure-account.ts";
 import { deliverEnding } from "./leaving/deliver-ending.ts";
 import type { LeaveRequest } from "./leaving/leave-request.ts";
-import { assertMaySignOut, hasLeftTeam, stepDown } from "./leaving/sign-out.ts";
+import { assertMaySignOut, isGivenUp, stepDown } from "./leaving/sign-out.ts";
 import {
   lostRecoveryKeys,
   newerRecoveryKeys,
@@ -405,9 +405,9 @@ export class Account {
     return await destroyTeam(this.#own, genesisHash, signal);
   }
 
-  /** Whether the person has left this team, and this device has only an old copy of it. */
-  hasLeft(root: Store): boolean {
-    return hasLeftTeam(this.#own, root);
+  /** Whether the person has left this team, and nothing would be lost with this device's old copy of it. */
+  isGivenUp(root: Store): Promise<boolean> {
+    return isGivenUp(this.#own, root);
   }
 
   /** Tells other nodes that this device has left or destroyed a root. Resolves with false if none has heard. */

@@ -20,7 +20,7 @@ import { deliverEnding, isDestroyedHere } from "./deliver-ending.ts";
 import { formerAccountCopies } from "./former-accounts.ts";
 import { notSynced, type LeaveRequest } from "./leave-request.ts";
 import { leaveAsPerson, noteTeamGone, remainingKeyWarnings } from "./leave-team.ts";
-import { assertPrivateRowsSent } from "./sign-out.ts";
+import { assertPrivateRowsSent, assertTeamsPassedOn } from "./stranded-data.ts";
 
 const DEVICE_REMOVED =
   "the account itself is not deleted, because it had removed this device: use another one, or recover first";
@@ -32,6 +32,8 @@ export async function deleteAccount(parts: AccountParts, request: LeaveRequest):
   const { own } = parts;
   const { lifecycle, departures } = own.ports;
   if (departures.isOutside(own.rootOrThrow())) await assertStillRemoved(own, request);
+  // This comes before the checks that need a peer, so that nobody forces their way past those without having seen it.
+  if (request.force !== true) await assertTeamsPassedOn(own);
   const account = own.rootOrThrow();
   // An archived account is out of use too, but it has yet to be deleted.
   const isDestroyed = lifecycle.isDestroyed(own.entry!);
@@ -68,7 +70,7 @@ async function assertStillRemoved(own: OwnAccount, { signal, force }: LeaveReque
   if (lifecycle.isDestroyed(own.entry!)) return;
   const account = own.rootOrThrow();
   if (!departures.isOutside(account)) throw new LatticeError("failed-precondition", NOT_REMOVED);
-  if (force !== true) assertPrivateRowsSent(own, account);
+  if (force !== true) await assertPrivateRowsSent(own, account);
 }
 
 /** The account goes last, because a repeated deletion needs its lists. */
@@ -86,7 +88,7 @@ async function endAll(own: OwnAccount, plan: DeletionPlan, request: LeaveRequest
   await lifecycle.setStatus(own.entry!, "destroyed");
 }
 
-/** Without `force`, throws if a departure or a destruction would be lost with the copies. Returns warnings. */
+/** Without `force`, throws if data, a departure or a destruction would be lost with the copies. Returns warnings. */
 async function deleteCopies(own: OwnAccount, request: LeaveRequest): Promise<Reason[]> {
   const { inventory } = own.ports;
   // This includes the teams that are noted as gone, whose copies are still here.
@@ -101,6 +103,8 @@ async function deleteCopies(own: OwnAccount, request: LeaveRequest): Promise<Rea
     if (request.force !== true) throw notSynced(own, root);
     warnings.push(notDelivered(root, { isTeam: teams.includes(root) }));
   }
+  // A team may have removed this device before it could hand over, which only its answer has shown.
+  if (request.force !== true) await assertTeamsPassedOn(own);
 
   for (const root of ended) await own.removeCopy(root);
   // This also drops the invites with which the device has asked to come back.

@@ -24,6 +24,7 @@ import type { OwnAccount } from "../own-account.ts";
 import { enterFormerAccounts } from "./former-accounts.ts";
 import { notSynced, phraseFor, type LeaveRequest } from "./leave-request.ts";
 import { askKeepers, assertMayLeave, enterToLeave } from "./leave-team.ts";
+import { assertTeamsPassedOn } from "./stranded-data.ts";
 
 const NEWER_NOT_DELETED = coded(
   "account-not-deleted",
@@ -57,6 +58,8 @@ export async function planDeletion(parts: AccountParts, request: LeaveRequest): 
     listed.map((team) => enterToLeave(parts, team, { ...request, phrase })),
   );
   const teams = await syncedTeams(own, request);
+  // The syncs may have shown that this device is out of a team.
+  if (request.force !== true) await assertTeamsPassedOn(own);
   const ofNewerAccount = checkNewerAccount(own, teams, request);
   const shared = teams.filter(hasOtherPeople);
   for (const root of shared) await assertMayLeave(own, root, request);

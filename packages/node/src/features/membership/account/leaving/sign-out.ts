@@ -12,10 +12,10 @@
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
+import { loadRareSteps } from "#rare-account-steps";
 import { teamName } from "../../../../stores/store-name.ts";
 import type { AccountParts } from "../account-parts.ts";
 import { confirmedGaps } from "../confirmed-gaps.ts";
-import { hasNoData } from "../data-store.ts";
 import { MOVE_UNFINISHED } from "../move/move-findings.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { PHRASE_IN_BOUND_PASSKEY } from "../phrase-errors.ts";
@@ -34,7 +34,10 @@ export async function assertMaySignOut(
   // The state is that of the new account, and says nothing about the rows that are still in the old one.
   if (own.isMoving) throw notSaved(MOVE_UNFINISHED);
   const state = stateOf(own);
-  if (state.kind === "ended") assertPrivateRowsSent(own, state.root);
+  if (state.kind === "ended") {
+    const { assertPrivateRowsSent } = await loadRareSteps();
+    await assertPrivateRowsSent(own, state.root);
+  }
   if (state.kind !== "active") return;
 
   if (phrase !== undefined) own.phrase.assert(phrase);
@@ -60,8 +63,11 @@ export async function stepDown(own: OwnAccount): Promise<void> {
   await Promise.allSettled([...own.teams(), state.root].map((root) => own.ports.departures.leave(root)));
 }
 
-export function hasLeftTeam(own: OwnAccount, root: Store): boolean {
-  return own.listed(root)?.isGone === true && own.ports.departures.isOutside(root);
+/** Whether the person has left a team, and this device's copy has nothing that it has not passed on. */
+export async function isGivenUp(own: OwnAccount, root: Store): Promise<boolean> {
+  if (own.listed(root)?.isGone !== true || !own.ports.departures.isOutside(root)) return false;
+  const { strandedData } = await loadRareSteps();
+  return (await strandedData(own, root)).length === 0;
 }
 
 function stateOf(own: OwnAccount): AccountState {
@@ -80,17 +86,6 @@ function needsPasskeyOrWords(): LatticeError {
 function notSaved(why: Reason): LatticeError {
   const text = reason`the phrase may not bring everything back, because ${why}; or ${advice("force", "force it")}`;
   return new LatticeError("failed-precondition", text);
-}
-
-/**
- * No keeper confirms anything for a device whose account has ended, so this checks only what the device knows already.
- */
-export function assertPrivateRowsSent({ ports: { catalog, holdings } }: OwnAccount, root: Store): void {
-  // An empty child may have unsent writes too, such as those of an upgrade, but nothing is lost with them.
-  const hasUnsentRows = (child: Store): boolean => !hasNoData(child) && holdings.hasUnsentWrites(child);
-  if (!catalog.below(root).some(hasUnsentRows)) return;
-  const text = reason`some private rows may exist only on this device: ${advice("recover-account", "recover with the phrase")}, or ${advice("force", "force it")}`;
-  throw new LatticeError("failed-precondition", coded("only-here", {}, text));
 }
 
 /**
