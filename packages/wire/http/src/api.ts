@@ -26,6 +26,9 @@ import { warnIn } from "./warning-header.ts";
 
 export const API_PATH = "/api/";
 
+const POST_PARAMETERS = ["store", "at"];
+const GET_PARAMETERS = [...POST_PARAMETERS, "message", "encoding"];
+
 export interface ApiOptions {
   readonly endpoints: Endpoints;
   readonly bodies: BodyReader;
@@ -58,6 +61,7 @@ export class Api {
   async call(exchange: Exchange, endpoint: Endpoint, signal: AbortSignal): Promise<Problem | undefined> {
     if (endpoint.isSafe) requireMethod(exchange, "POST", "GET");
     else requireMethod(exchange, "POST");
+    checkQuery(exchange);
     using deadline = deadlineOf(exchange, signal);
     const { message, encoding } = await this.#requestOf(exchange, endpoint);
     const call = {
@@ -108,6 +112,21 @@ interface Called {
   readonly message: object;
   readonly encoding: Encoding;
   readonly call: EndpointCall;
+}
+
+/** A call that ignored a parameter such as `dry_run=true` would do something else than was asked. */
+function checkQuery({ request, query }: Exchange): void {
+  const isGet = request.method === "GET";
+  const known = isGet ? GET_PARAMETERS : POST_PARAMETERS;
+  for (const name of query.keys()) {
+    if (!known.includes(name)) {
+      const place = isGet ? "?message=JSON" : "the body";
+      const text = `a call has no parameter ${JSON.stringify(name)}: send the fields of the request in ${place}`;
+      throw new LatticeError("invalid-argument", text);
+    }
+    if (query.getAll(name).length > 1)
+      throw new LatticeError("invalid-argument", `the parameter ${name} is given twice: send it once`);
+  }
 }
 
 /**

@@ -105,6 +105,23 @@ describe("a call", () => {
     ]);
   });
 
+  test.each([
+    ["POST", "Create?dry_run=true", 'no parameter "dry_run": send the fields of the request in the body'],
+    ["POST", "Create?message={}", 'no parameter "message"'],
+    ["POST", "Create?store=a&store=b", "store is given twice"],
+    ["GET", "Resolve?name=a", 'no parameter "name": send the fields of the request in ?message=JSON'],
+  ])("refuses a parameter that it would ignore: %s %s", async (method, target, detail) => {
+    const { seen, methods } = recording();
+    const served = await serve(methods);
+    const headers = { authorization: `Bearer ${TOKEN}` };
+    const answer = await served.ask(`/api/${STORE}/${target}`, { method, headers });
+    expect(answer).toMatchObject({
+      status: 400,
+      json: { code: "invalid-argument", detail: expect.stringContaining(detail) },
+    });
+    expect(seen).toEqual([]);
+  });
+
   test("that changes something cannot be a link", async () => {
     const { seen, methods } = recording();
     const served = await serve(methods);
