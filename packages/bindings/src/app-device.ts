@@ -9,6 +9,7 @@ export function defaultDevice(): never {
 }
 
 export const SUBSCRIBERS_GET_PREVIEW = false;
+export const SYNCS_FIRST = false;
 export const CAN_LISTEN = false;
 
 const nothing = (): undefined => undefined;

@@ -13,3 +13,4 @@ export { fetchData } from "./team-data.ts";
 export { StartGate } from "./waits/start-gate.ts";
 export { createRoot, joinWithPhrase, usePhrase } from "./with-phrase.ts";
 export { abortError } from "@lattice/rpc/calling";
+export { withCurrentMembers } from "./waits/with-current-members.ts";

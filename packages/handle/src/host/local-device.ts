@@ -27,6 +27,7 @@ import { handlersOf } from "./handlers.ts";
 import { DEVICE_WORDS, type Host } from "./host.ts";
 import { LocalCalls, type LocalCall } from "./local-calls.ts";
 import { StartGate } from "./waits/start-gate.ts";
+import { withCurrentMembers } from "./waits/with-current-members.ts";
 import type { CalledType } from "../store-service.ts";
 import type { SignalOptions } from "../types.ts";
 
@@ -307,7 +308,7 @@ interface Served {
 
 function servedHere(running: Running): Served {
   const host = { ...running, words: DEVICE_WORDS };
-  const handlers = withFirstCreations(host.node, handlersOf(host));
+  const handlers = withFirstCreations(host.node, withCurrentMembers(host, handlersOf(host)));
   const gate = new StartGate();
   return {
     async handlerOf(call) {

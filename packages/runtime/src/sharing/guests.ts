@@ -13,6 +13,7 @@ import {
   DEVICE_WORDS,
   handlersOf,
   StartGate,
+  withCurrentMembers,
   withFirstCreations,
   type Handler,
 } from "@lattice/handle/host";
@@ -201,9 +202,8 @@ function handlersFor(node: Node, more: object): (call: Call) => Promise<Handler>
   const unknownMethod = (type: string, method: string): string =>
     `${OWNER}, with a ${type} that lacks the method ${method}: use one version of the type`;
   const host = { node, words: { ...DEVICE_WORDS, unknownType, unknownMethod } };
-  const handlers = new Map(
-    Object.entries({ ...withFirstCreations(node, handlersOf(host)), ...more }) as [string, Handler][],
-  );
+  const common = withFirstCreations(node, withCurrentMembers(host, handlersOf(host)));
+  const handlers = new Map(Object.entries({ ...common, ...more }) as [string, Handler][]);
   const gate = new StartGate();
   return async (call) => {
     await gate.whenReady(node, call);

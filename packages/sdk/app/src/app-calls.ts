@@ -6,7 +6,7 @@
  * call has used it, or when it can never work. Until then, a reload tries it again. The address can also name a team
  * that the device has, with `?team=ID`.
  */
-import { peekInvite, takeInvite, usingLink } from "#device";
+import { peekInvite, SYNCS_FIRST, takeInvite, usingLink } from "#device";
 import { checkArguments, LatticeError } from "@lattice/model";
 import { withCalls } from "./account/device-calls.ts";
 import { firstTeam } from "./account/watch-account.ts";
@@ -84,7 +84,7 @@ export async function resume(
   if (invite !== undefined) return await usingLink(invite, () => resumeInvited(app, invite, options));
 
   const teamOptions = await app.teamOptions(options);
-  const team = await openOwn(app, teamOptions, options);
+  const team = await openOwn(app, { ...teamOptions, mayHaveNewRole: SYNCS_FIRST }, options);
   if (team !== undefined && options.remember) rememberTeam(teamOptions.device, team);
   return team;
 }

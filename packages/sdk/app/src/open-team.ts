@@ -88,7 +88,7 @@ export async function teamOver(
   opening?: Opening,
 ): Promise<Team> {
   const { tablesStore } = stores;
-  const parts = new TeamParts(stores, options.schemas, preview, opening?.stores);
+  const parts = new TeamParts(stores, options, preview, opening?.stores);
   if (opening && options.previews?.failsWithCause) closeIfStartFails(parts);
   try {
     // The *holdings* say which writes each other member has confirmed. Without them and the members, the first rows

@@ -34,6 +34,8 @@ export interface TeamOptions {
   readonly signal: AbortSignal | undefined;
   /** Where the team's last rows are saved, to show them at once at the next start. Undefined for an app's own device. */
   readonly previews: Previews | undefined;
+  /** Set if the device's role is that of its last run, and the first write waits for a sync. */
+  readonly mayHaveNewRole?: boolean;
   /** Set for an app with store types of its own. It adds their stores to the team. */
   readonly addStores?: ((parts: TeamParts) => Promise<void>) | undefined;
   /** Set for an app with `circleTables`. It returns the team's calls about circles. */

@@ -39,6 +39,12 @@ export interface TeamStores {
   readonly tablesStore: StoreHandle<RowsClient>;
 }
 
+/** The part of `TeamOptions` that the parts need. */
+interface PartsOptions {
+  readonly schemas: readonly TableSchema[];
+  readonly mayHaveNewRole?: boolean;
+}
+
 /** The state that a team's circles have besides their tables. */
 export interface TeamExtension {
   /** For the team's status. `listeners` must hear of a change. */
@@ -129,13 +135,15 @@ export class TeamParts implements TeamStores {
   #openedMs: number | undefined;
   /** The unsaved writes that `writer` does not count: those of rich texts and of `ownStores`. */
   #otherUnsavedCount = 0;
+  /** While this is set, only the node refuses a write for the device's role. Its first refusal ends that. */
+  #mayHaveNewRole: boolean | undefined;
   /** Set from the first call of `close`. */
   #whenClosed: Promise<void> | undefined;
   #closeReason: LatticeError | undefined;
 
   constructor(
     { store, tablesStore }: TeamStores,
-    schemas: readonly TableSchema[],
+    { schemas, mayHaveNewRole }: PartsOptions,
     preview?: SavedPreview,
     opening?: Promise<unknown>,
   ) {
@@ -143,6 +151,7 @@ export class TeamParts implements TeamStores {
     this.store = store;
     this.tablesStore = tablesStore;
     this.#preview = preview;
+    this.#mayHaveNewRole = mayHaveNewRole;
     this.opened = opening ?? Promise.resolve();
     const noteOpened = (): void => void (this.#openedMs = performance.now());
     this.opened.then(noteOpened, noteOpened);
@@ -413,7 +422,8 @@ export class TeamParts implements TeamStores {
   #assertWritable(change: rowsV1.Change): void {
     if (this.#closeReason !== undefined) throw this.#closeReason;
 
-    const { role, id } = this.people.me();
+    const { role: knownRole, id } = this.people.me();
+    const role = this.#mayHaveNewRole ? undefined : knownRole;
     if (role === "reader")
       throw new LatticeError(
         "permission-denied",
@@ -431,6 +441,7 @@ export class TeamParts implements TeamStores {
    * writer while that takes the failed write out of the queries.
    */
   #reportError(error: LatticeError): boolean {
+    if (error.code === "permission-denied") this.#mayHaveNewRole = false;
     for (const listener of this.errorListeners) queueMicrotask(() => listener(error));
     return this.errorListeners.size > 0;
   }

@@ -19,6 +19,9 @@ export { checkCircleTables } from "../circles/check-circle-tables.ts";
 
 export const CAN_LISTEN: boolean = true;
 
+/** A program's first write waits for a sync, which may change the role of its device. */
+export const SYNCS_FIRST: boolean = true;
+
 /** Returns the device of an app that passes none. Only a page needs the app's store types here, to check its worker. */
 export async function defaultDevice(
   { folder, listen }: PlaceOptions,

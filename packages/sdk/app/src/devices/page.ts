@@ -95,6 +95,8 @@ export function previewPlace({ database = DEFAULT_DATABASE }: PlaceOptions): Pre
 
 export const CAN_LISTEN: boolean = false;
 
+export const SYNCS_FIRST: boolean = false;
+
 /** A page loads this check only with the other code of circles. So there, the app's first call reports a mistake. */
 export function checkCircleTables(_app: object): void {}
 

@@ -8,6 +8,7 @@ import { defineJsonStore } from "@lattice/store";
 import { expect, it, onTestFinished } from "vitest";
 import { z } from "zod";
 import { temporaryDirectory } from "../../../../../test/harness/temporary-directory.ts";
+import { until } from "../../../../../test/harness/until.ts";
 import { defineApp, table, type Table } from "../../src/index.ts";
 
 const tables = { counters: table({ count: z.number() }) };
@@ -82,6 +83,34 @@ it("the first call of a job sees the current state, whichever call it is", async
     team.tables.counters.update("runs", { count: 2 }),
   ]);
   expect(total).toBe(5);
+});
+
+it("a job's first call has the role that its device got since the last run", async () => {
+  const { folders } = await twoDevices();
+  const owner = (await appIn(folders[0]).resume())!;
+  onTestFinished(() => owner.close());
+  const plain = defineApp({ tables }).on({ folder: temporaryDirectory(), listen });
+  await (await plain.join(await owner.invite({ role: "reader" }))).close();
+  const runAs = async (role: "reader" | "writer" | "admin") => {
+    await owner.synced();
+    const job = (await owner.members.ready()).find(({ isMe }) => !isMe)!;
+    await owner.setRole(job, role);
+    return (await plain.resume())!;
+  };
+
+  const asWriter = await runAs("writer");
+  await asWriter.tables.counters.insert({ count: 1 }).finally(() => asWriter.close());
+  const asAdmin = await runAs("admin");
+  await asAdmin.invite().finally(() => asAdmin.close());
+  const asReader = await runAs("reader");
+  onTestFinished(() => asReader.close());
+  expect(await asReader.store.members()).toContainEqual(
+    expect.objectContaining({ isMe: true, role: "reader" }),
+  );
+  const insert = () => asReader.tables.counters.insert({ count: 2 });
+  await expect(insert()).rejects.toMatchObject({ code: "permission-denied" });
+  await until(() => expect(asReader.me.getSnapshot().value.role).toBe("reader"));
+  expect(insert).toThrow("may only read");
 });
 
 it("a team hands on its writes when it closes, although the list of teams keeps the node running", async () => {
