@@ -90,18 +90,20 @@ it("a job's first call has the role that its device got since the last run", asy
   const owner = (await appIn(folders[0]).resume())!;
   onTestFinished(() => owner.close());
   const plain = defineApp({ tables }).on({ folder: temporaryDirectory(), listen });
-  await (await plain.join(await owner.invite({ role: "reader" }))).close();
+  await (await plain.join(await owner.invite({ role: "reader" }), { name: "job" })).close();
   const runAs = async (role: "reader" | "writer" | "admin") => {
     await owner.synced();
-    const job = (await owner.members.ready()).find(({ isMe }) => !isMe)!;
-    await owner.setRole(job, role);
+    const job = (await owner.store.members()).find(({ name }) => name === "job")!;
+    await owner.setRole(job.key, role);
     return (await plain.resume())!;
   };
 
   const asWriter = await runAs("writer");
-  await asWriter.tables.counters.insert({ count: 1 }).finally(() => asWriter.close());
+  await asWriter.tables.counters.insert({ count: 1 });
+  await asWriter.close();
   const asAdmin = await runAs("admin");
-  await asAdmin.invite().finally(() => asAdmin.close());
+  await asAdmin.invite();
+  await asAdmin.close();
   const asReader = await runAs("reader");
   onTestFinished(() => asReader.close());
   expect(await asReader.store.members()).toContainEqual(
