@@ -48,7 +48,7 @@ import {
   type JoinChoices,
   type Recovering,
 } from "./join-method.ts";
-import { isKeeperIgnorant } from "./refusals.ts";
+import { isKeeperIgnorant, namesFormerMember } from "./refusals.ts";
 import { FIRST_SYNC_PROGRESS_MS } from "../../../limits.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
@@ -185,7 +185,8 @@ async function* advance(
 
 /**
  * A recovery tries the members before its own copy, because they would not know a node that has admitted itself. It
- * uses the copy only if it gets neither an acceptance nor a final refusal.
+ * uses the copy only if it gets neither an acceptance nor a final refusal, or if the copy is the backup of a person who
+ * is out.
  */
 async function ask(join: Join): Promise<In<"accepted" | "alone">> {
   const { method, catalog } = join;
@@ -200,8 +201,10 @@ async function ask(join: Join): Promise<In<"accepted" | "alone">> {
     const entry = catalog.byGenesis(method.token.genesisHash);
     // The second code says that the link names nobody but this node.
     const isUnanswered = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
+    // The data in a backup stays its owner's after a removal. Members refuse the next sync, which ends the team here.
+    const isOutSinceBackup = hasBackup && namesFormerMember(error) && hasHeads(found.store!, method);
     // A backup is needed most if the keeper has lost the store.
-    const isAlone = isUnanswered || isKeeperIgnorant(error);
+    const isAlone = isUnanswered || isKeeperIgnorant(error) || isOutSinceBackup;
     if (entry?.store === undefined || !isAlone) throw error;
     return { kind: "alone", copy: { ...entry, store: entry.store }, recovery: method, error };
   }
