@@ -80,16 +80,19 @@ function savedLines(account: daemon.Account): string[] {
 /** Whether each team has a complete copy apart from this device. */
 export function hasCopies({ state, devices, teams, unlistedTeams }: daemon.Account): boolean {
   if (devices.some(({ hasEverything }) => hasEverything)) return true;
-  const live = [...teams, ...unlistedTeams].filter((team) => team.state !== "ended");
+  const live = [...teams, ...unlistedTeams].filter(
+    (team) => team.state !== "ended" || team.stranded === true,
+  );
   const isOnDevice = (team: daemon.AccountTeam): boolean => team.copies.length + team.memberCopies.length > 0;
   return state === "active" && live.some(isOnDevice) && live.every((team) => team.saved || isOnDevice(team));
 }
 
 function copyText(
-  { state, saved, plain, copies, memberCopies }: daemon.AccountTeam,
+  { state, saved, plain, stranded, copies, memberCopies }: daemon.AccountTeam,
   devices: readonly daemon.AccountDevice[],
 ): string {
   if (state === "missing") return "not on this device";
+  if (stranded === true) return "this device is out or leaving, and may have the only copy of some data";
   if (state === "ended") return "destroyed, or this device is no longer in it";
   if (saved) return "on a keeper";
   const own = devices.filter(({ peer }) => copies.some((each) => equalBytes(each, peer)));

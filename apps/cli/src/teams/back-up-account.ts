@@ -12,9 +12,6 @@ import { writeError } from "../written-files.ts";
 import { accountOfFile, backupFileOf, backupFilesIn } from "./backup-files.ts";
 import { succeeds } from "./succeeds.ts";
 
-const MAY_STAY_LOCKED =
-  'has removed this device, so do not count on a restore to open it: to keep its data, run "team copy --accept-incomplete" and back up again';
-
 export async function backUpAccount(context: Context, args: CommandArguments): Promise<void> {
   const client = await context.client();
   const { output, signal } = context;
@@ -22,7 +19,8 @@ export async function backUpAccount(context: Context, args: CommandArguments): P
   const account = await client.node.getAccount({}, { signal });
   if (account.state === "none")
     throw new LatticeError("failed-precondition", 'this device has no account: run "account save" first');
-  const roots = rootsToSave((await client.store.list({ rootsOnly: true, inner: true }, { signal })).stores);
+  const { stores } = await client.store.list({ rootsOnly: true, inner: true }, { signal });
+  const roots = rootsToSave(stores, account);
   const others = new Set(prepare(directory, { mayReplace: args.has("force") }));
   const missing = account.teams.filter(({ state }) => state === "missing");
   for (const { name } of missing)
@@ -40,7 +38,6 @@ export async function backUpAccount(context: Context, args: CommandArguments): P
     others.delete(path);
     if (!(await succeeds(context, name, exportSigned(context, args, { store, path })))) failed.push(name);
     else if (store.encrypted !== true) output.note(`${name} is not encrypted, and neither is its file`);
-    else if (hasRemovedDevice(store)) output.warn(`${name} ${MAY_STAY_LOCKED}`);
   }
   for (const path of others)
     if (accountOfFile(path) !== undefined)
@@ -60,8 +57,7 @@ export async function backUpAccount(context: Context, args: CommandArguments): P
       "failed-precondition",
       "the backup is written, but your phrase would not bring all of it back: follow the warnings, and repeat it with --force; or add --accept-incomplete",
     );
-  const bringsAll = opensAll && !roots.some(hasRemovedDevice);
-  output.note(`"account restore" brings ${bringsAll ? "it" : "the rest"} back, with your recovery phrase`);
+  output.note(`"account restore" brings ${opensAll ? "it" : "the rest"} back, with your recovery phrase`);
 }
 
 /** An import of somebody else's encrypted export leaves such a store, of which not even the name can be read. */
@@ -69,18 +65,14 @@ async function isLocked(context: Context, root: daemon.Store): Promise<boolean> 
   return root.encrypted === true && root.name === "" && (await isStrangerTo(context, root));
 }
 
-/** Members refuse the recovery of a removed person, and a phrase that is younger than the removal has no key at all. */
-function hasRemovedDevice({ encrypted, status, ofAccount }: daemon.Store): boolean {
-  return encrypted === true && status === "removed" && ofAccount !== true;
-}
-
 /** The account comes first, because a recovery refuses a team that is older than its listing there. */
-function rootsToSave(stores: readonly daemon.Store[]): daemon.Store[] {
+function rootsToSave(stores: readonly daemon.Store[], account: daemon.Account): daemon.Store[] {
+  // The status still shows a team that this device has left if the person is in it, or if the copy has stranded data.
+  const shown = [...account.teams, ...account.unlistedTeams];
+  const isGivenUp = ({ id, status }: daemon.Store): boolean =>
+    status === "destroyed" || (status === "left" && !shown.some((team) => equalBytes(team.id, id)));
   return stores
-    .filter(
-      ({ parentId, status, ofAccount }) =>
-        parentId.length === 0 && (ofAccount === true || !["destroyed", "left"].includes(status)),
-    )
+    .filter((store) => store.parentId.length === 0 && (store.ofAccount === true || !isGivenUp(store)))
     .sort((a, b) => Number(b.ofAccount === true) - Number(a.ofAccount === true));
 }
 

@@ -21,9 +21,9 @@ async function savePhrase(machine: Machine, command = "phrase"): Promise<string[
   return ["--phrase-file", paper];
 }
 
-async function backUp(machine: Machine) {
+async function backUp(machine: Machine, ...flags: string[]) {
   const backup = temporaryDirectory();
-  await machine.answer("account", "backup", backup);
+  await machine.answer("account", "backup", backup, ...flags);
   const [accountFile, teamFile] = readdirSync(backup)
     .sort()
     .map((name) => join(backup, name));
@@ -153,29 +153,41 @@ async function removedMember() {
   return { ann: ann.machine, ben, phrase, backup };
 }
 
-it.each(["the same phrase", "a new phrase"])(
-  "names a team that has removed the device in a backup with %s, and its advice keeps the data",
-  async (which) => {
-    const { ann, ben, ...first } = await removedMember();
-    const phrase = which === "a new phrase" ? await savePhrase(ben, "new-phrase") : first.phrase;
-    const { err } = await ben.run(["account", "backup", temporaryDirectory()]);
-    expect(err).toMatch(
-      /flat has removed this device.*"team copy --accept-incomplete"[^]*brings the rest back/,
-    );
+it("fails a backup of a former team that the phrase does not open, and its advice keeps the data", async () => {
+  const { ann, ben } = await removedMember();
+  const phrase = await savePhrase(ben, "new-phrase");
+  expect(await refusal(ben, "account", "backup", temporaryDirectory())).toMatch(
+    /flat: you are out of it.*"team copy TEAM NAME".*"store delete"/,
+  );
 
-    await ben.answer("team", "copy", "flat", "mine", "--accept-incomplete");
-    const { backup } = await backUp(ben);
-    await Promise.all([ann.stop(), ben.stop()]);
-    const next = await started("next");
-    await next.run(["account", "restore", backup, ...phrase]);
-    expect(await next.answer("get", "owner", "--team", "mine")).toBe("ann");
-  },
-);
+  await ben.answer("team", "copy", "flat", "mine", "--accept-incomplete");
+  await ben.answer("store", "delete", "flat", "--yes", "--force");
+  const { backup } = await backUp(ben);
+  await Promise.all([ann.stop(), ben.stop()]);
+  const next = await started("next");
+  await next.answer("account", "restore", backup, ...phrase);
+  expect(await next.answer("get", "owner", "--team", "mine")).toBe("ann");
+});
+
+it("backs up a team that only this device has left", async () => {
+  const ann = await owner("ann", "flat");
+  const ben = await started("ben");
+  await ben.answer("team", "join", await ann.machine.answer("peer", "invite"));
+  const phrase = await savePhrase(ben);
+  await until(async () => expect(await ben.answer("get", "owner")).toBe("ann"));
+  await ben.answer("team", "leave", "flat", "--this-device", "--yes");
+  await until(async () => expect(await ben.answer("store", "list")).toContain("(left)"));
+  const { backup } = await backUp(ben);
+  await Promise.all([ann.machine.stop(), ben.stop()]);
+  const next = await started("next");
+  await next.answer("account", "restore", backup, ...phrase);
+  expect(await next.answer("get", "owner")).toBe("ann");
+});
 
 it("fails a restore that leaves a store locked, and leads to the phrase that opens it", async () => {
   const { ann, ben, phrase } = await removedMember();
   const newer = await savePhrase(ben, "new-phrase");
-  const { backup, teamFile } = await backUp(ben);
+  const { backup, teamFile } = await backUp(ben, "--accept-incomplete");
   await Promise.all([ann.stop(), ben.stop()]);
   const next = await started("next");
   const { code, err } = await next.run(["account", "restore", backup, ...newer]);

@@ -248,7 +248,7 @@ async function toAccount(own: Account, isFresh = false): Promise<WithReasons<dae
       ...(hasEverything && { hasEverything }),
     })),
     keepers: [...keepers],
-    backupGaps: backupGaps.map((gap) => gap.reason),
+    backupGaps: [...backupGaps.map((gap) => gap.reason), ...status.lockedExports],
     ...withCodes(warnings),
   };
 }
@@ -261,12 +261,14 @@ function toTeam({
   isSaved,
   isRoleUnconfirmed,
   isPlain,
+  isStranded,
   ...team
 }: TeamStatus): daemon.AccountTeam {
   return {
     ...team,
     ...(isRoleUnconfirmed && { roleUnconfirmed: true }),
     ...(isPlain && { plain: true }),
+    ...(isStranded && { stranded: true }),
     id: storeIdOf(genesisHash),
     role: roleName(role),
     saved: isSaved,

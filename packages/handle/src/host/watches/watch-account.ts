@@ -39,7 +39,15 @@ export async function* watchAccount(host: Host, signal: AbortSignal): AsyncItera
 }
 
 async function statusOf({ node }: Host, account: Account): Promise<AccountStatus> {
-  const { teams, devices, warnings, keepers: _keepers, gaps: _gaps, ...facts } = await account.status();
+  const {
+    teams,
+    devices,
+    warnings,
+    keepers: _keepers,
+    gaps: _gaps,
+    lockedExports: _locked,
+    ...facts
+  } = await account.status();
   const { root } = account;
   return {
     ...facts,

@@ -16,6 +16,7 @@ import { recoveryGaps, type Gap } from "./recovery-gaps.ts";
 import { devicesWithAll, membersWithAll } from "./sources/holders.ts";
 import { writtenAddress } from "./sources/written-address.ts";
 import { absentFileWarnings, isAboutToBeListed, statusWarnings } from "./status-warnings.ts";
+import { lockedExports } from "./teams/former-teams.ts";
 import { usableCopyOf } from "./teams/team-copies.ts";
 import { isRoleUnconfirmed } from "./teams/unconfirmed-role.ts";
 
@@ -35,9 +36,11 @@ export interface AccountTeam {
   readonly memberCopies: readonly string[];
   /** Whether it is not encrypted, so that no keeper takes it. False for a team that this device lacks. */
   readonly isPlain: boolean;
+  /** Whether it has ended for this device, which has writes or files of it that no member has confirmed. */
+  readonly isStranded: boolean;
 }
 
-type TeamFacts = Omit<AccountTeam, "isSaved">;
+type TeamFacts = Omit<AccountTeam, "isSaved" | "isStranded">;
 
 export interface AccountDevice {
   readonly key: PubKey;
@@ -64,13 +67,18 @@ export interface AccountStatus {
   /** See `OwnAccount.isImplicit`. */
   readonly isImplicit: boolean;
   readonly teams: readonly AccountTeam[];
-  /** The teams of this device that the account does not list. */
+  /** The teams of this device that the account does not list. One that has ended shows only while it is stranded. */
   readonly unlistedTeams: readonly AccountTeam[];
+  /** See the function `lockedExports`. */
+  readonly lockedExports: readonly Reason[];
   readonly devices: readonly AccountDevice[];
   /** One address for each keeper of the account. A recovery needs one of them. */
   readonly keepers: readonly string[];
   readonly warnings: readonly Reason[];
 }
+
+/** The facts of a team that this device is not in. */
+const OUTSIDE = { role: Role.UNSPECIFIED, isRoleUnconfirmed: false, copies: [], memberCopies: [] } as const;
 
 export async function accountStatus(parts: AccountParts): Promise<AccountStatus> {
   const { own } = parts;
@@ -80,12 +88,26 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   const listsAllTeams = !own.otherRoots().some((root) => isAboutToBeListed(own, root));
   const unlisted = own.otherRoots().filter((root) => !own.hasTeam(root) && !isAboutToBeListed(own, root));
 
-  const [gaps, listedTeams, unlistedTeams] = await Promise.all([
+  const [gaps, listedTeams, activeUnlisted] = await Promise.all([
     recoveryGaps(parts),
     Promise.all(listed.map((team) => teamStatus(own, team))),
     Promise.all(unlisted.map((root) => memberStatus(own, root))),
   ]);
-  const teams = listedTeams.map((team): AccountTeam => ({ ...team, isSaved: isTeamSaved(team, gaps) }));
+  const strandedGaps = gaps.filter(({ kind }) => kind === "stranded");
+  const stranded = strandedGaps.flatMap(({ team }) => own.storeOf(team!) ?? []);
+  const isStranded = ({ genesisHash }: TeamFacts): boolean =>
+    stranded.some((root) => equalBytes(root.genesisHash, genesisHash));
+  const teams = listedTeams.map((team): AccountTeam => ({
+    ...team,
+    isSaved: isTeamSaved(team, gaps),
+    isStranded: isStranded(team),
+  }));
+  const endedUnlisted = stranded.filter((root) => !own.hasTeam(root)).map(endedStatus);
+  const unlistedTeams = [...activeUnlisted, ...endedUnlisted].map((team): AccountTeam => ({
+    ...team,
+    isSaved: false,
+    isStranded: isStranded(team),
+  }));
   // A saved team has all its files on a keeper, so only the others are searched for absent ones.
   const fileWarnings = await Promise.all(
     unsavedRoots(own, teams).map((root) => absentFileWarnings(own, root)),
@@ -98,9 +120,9 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   // the waits.
   const { root, whyEnded } = own;
   const isPhraseSaved = root !== undefined && own.phrase.unsaved === undefined;
-  // A team that has ended has nothing that a recovery could bring back.
-  const liveTeams = teams.filter(({ state }) => state !== "ended");
-  const copiesOfEachRoot = [accountCopies, ...[...liveTeams, ...unlistedTeams].map(({ copies }) => copies)];
+  // A team that has ended has nothing to lose, unless it is stranded.
+  const atStake = [...teams, ...unlistedTeams].filter((team) => team.state !== "ended" || team.isStranded);
+  const copiesOfEachRoot = [accountCopies, ...atStake.map(({ copies }) => copies)];
   return {
     state: stateOf(own),
     name: own.ports.people.name,
@@ -110,7 +132,8 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
     gaps,
     isImplicit: own.isImplicit,
     teams: teams.sort(byName),
-    unlistedTeams: unlistedTeams.map((team) => ({ ...team, isSaved: false })).sort(byName),
+    unlistedTeams: unlistedTeams.sort(byName),
+    lockedExports: lockedExports(own, stranded),
     devices: own.devices.map((key) => ({
       key,
       name: own.nameOf(key),
@@ -119,7 +142,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
       hasEverything: copiesOfEachRoot.every((copies) => copies.some((each) => equalBytes(each, key))),
     })),
     keepers: root ? own.encryption.keepers.listOf(root).present.map(writtenAddress) : [],
-    warnings: [...statusWarnings(parts), ...fileWarnings.flat()],
+    warnings: [...statusWarnings(parts), ...fileWarnings.flat(), ...strandedGaps.map(({ reason }) => reason)],
   };
 }
 
@@ -135,18 +158,15 @@ function stateOf({ root, whyEnded }: OwnAccount): AccountStatus["state"] {
 
 async function teamStatus(own: OwnAccount, listed: ListedTeam): Promise<TeamFacts> {
   const root = usableCopyOf(own, listed);
-  const base = {
-    genesisHash: listed.genesisHash,
-    name: root?.system.name() || listed.name,
-    role: Role.UNSPECIFIED,
-    isRoleUnconfirmed: false,
-    copies: [],
-    memberCopies: [],
-    isPlain: root !== undefined && cipherOf(root) === undefined,
-  };
-  if (root === undefined) return { ...base, state: "missing" };
-  if (!own.isActive(root)) return { ...base, state: "ended" };
-  return { ...(await memberStatus(own, root)), name: base.name };
+  const name = root?.system.name() || listed.name;
+  if (root === undefined)
+    return { ...OUTSIDE, genesisHash: listed.genesisHash, name, state: "missing", isPlain: false };
+  return { ...(own.isActive(root) ? await memberStatus(own, root) : endedStatus(root)), name };
+}
+
+function endedStatus(root: Store): TeamFacts {
+  const isPlain = cipherOf(root) === undefined;
+  return { ...OUTSIDE, genesisHash: root.genesisHash, name: teamName(root), state: "ended", isPlain };
 }
 
 async function memberStatus(own: OwnAccount, root: Store): Promise<TeamFacts> {

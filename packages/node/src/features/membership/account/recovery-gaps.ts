@@ -19,6 +19,7 @@ import type { OwnAccount } from "./own-account.ts";
 import { isOnKeeper } from "./sources/holders.ts";
 import { uninformedKeepers } from "./sources/uninformed-keepers.ts";
 import { absentFileWarnings, cutCheckpointWarnings, howToGetKeeper } from "./status-warnings.ts";
+import { strandedTeams, strandedWarning } from "./teams/former-teams.ts";
 import { missingTeams, usableCopyOf } from "./teams/team-copies.ts";
 import { isListingCurrent } from "./teams/team-listing.ts";
 
@@ -39,6 +40,8 @@ export type GapKind =
   | "unkept"
   /** A recovery at one of the account's keepers would not find the others. */
   | "uninformed"
+  /** This device is out of a team, or leaving it, and has writes or files that no member has confirmed. */
+  | "stranded"
   /** A team is not on this device, which therefore cannot judge it, and has nothing of it to lose. */
   | "missing";
 
@@ -69,9 +72,15 @@ export async function recoveryGaps(parts: AccountParts, counts: KeeperTest = () 
 
   const ofTeams = await Promise.all(teams.map((root) => teamGaps(own, root, counts)));
   const ofAccountRoot = await accountRootGaps(parts, counts);
+  const stranded = await strandedTeams(own);
   return [
     ...phraseGaps(own),
     ...stateGaps(own),
+    ...stranded.map((root): Gap => ({
+      kind: "stranded",
+      team: root.genesisHash,
+      reason: strandedWarning(own, root),
+    })),
     ...ofUnlisted,
     ...ofTeams.flat(),
     ...ofAccountRoot,

@@ -43,7 +43,9 @@ export async function assertMaySignOut(
   if (phrase !== undefined) own.phrase.assert(phrase);
   const hasShownPhrase = phrase !== undefined && !own.phrase.mayBeFromBoundPasskey;
   // This device has nothing to lose of a team that it lacks, and a user who has just shown the phrase has it.
-  const matters = ({ kind }: Gap): boolean => kind !== "missing" && !(kind === "phrase" && hasShownPhrase);
+  // The copies of former teams have their own checks.
+  const matters = ({ kind }: Gap): boolean =>
+    kind !== "missing" && kind !== "stranded" && !(kind === "phrase" && hasShownPhrase);
   const gap = (await confirmedGaps(parts, signal)).find(matters);
   if (gap !== undefined) throw notSaved(gap.reason);
   assertNoTeamHasRemovedDevice(own);

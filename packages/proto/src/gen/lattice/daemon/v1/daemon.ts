@@ -415,7 +415,7 @@ export interface Account {
      */
     implicit?: boolean;
     /**
-     * The teams of this device that the account does not list. Without an account, only `refresh` looks for them. SaveAccount lists them.
+     * The teams of this device that the account does not list. Without an account, only `refresh` looks for them. SaveAccount lists them, unless they are stranded.
      *
      * @generated from protobuf field: repeated lattice.daemon.v1.AccountTeam unlisted_teams = 15
      */
@@ -473,6 +473,12 @@ export interface AccountTeam {
      * @generated from protobuf field: repeated string member_copies = 9
      */
     memberCopies: string[];
+    /**
+     * Set if it has ended for this node, which has writes or files of it that no member has confirmed.
+     *
+     * @generated from protobuf field: optional bool stranded = 10
+     */
+    stranded?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.AccountDevice
@@ -6152,7 +6158,8 @@ class AccountTeam$Type extends MessageType<AccountTeam> {
             { no: 6, name: "copies", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
             { no: 7, name: "role_unconfirmed", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 8, name: "plain", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 9, name: "member_copies", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
+            { no: 9, name: "member_copies", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 10, name: "stranded", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }

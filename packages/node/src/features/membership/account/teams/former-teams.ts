@@ -1,0 +1,71 @@
+/**
+ * Judges this device's copies of its *former* teams: those that it is leaving, has left, or was removed from.
+ *
+ * Members take nothing from a device that is out. If it was offline when that happened, its last writes and files are
+ * *stranded*: no recovery brings them back, and only this copy or a backup of it has them.
+ */
+import type { Store } from "@lattice/kernel";
+import { cipherOf } from "@lattice/kernel/internal";
+import { advice, coded, reason, type Reason } from "@lattice/model";
+import { teamName } from "../../../../stores/store-name.ts";
+import { isCovered } from "../../people/phrases.ts";
+import { hasNoData } from "../data-store.ts";
+import type { OwnAccount } from "../own-account.ts";
+
+/** The former teams with writes or files that no member has confirmed. */
+export async function strandedTeams(own: OwnAccount): Promise<Store[]> {
+  const roots = formerTeams(own).filter((root) => !own.ports.departures.isHandedOver(root));
+  const areStranded = await Promise.all(roots.map((root) => hasUnconfirmedData(own, root)));
+  return roots.filter((root, at) => areStranded[at]! && root.isOpen);
+}
+
+async function hasUnconfirmedData(own: OwnAccount, root: Store): Promise<boolean> {
+  const { parts, onlyHereFileCount } = await own.ports.custody.report(root);
+  // The node also writes by itself, such as its name or a new key. In a store without data, nothing is lost with that.
+  const hasWrites = parts.some(
+    ({ store, unconfirmedCount }) => unconfirmedCount > 0 && store.isOpen && !hasNoData(store),
+  );
+  return hasWrites || onlyHereFileCount > 0;
+}
+
+export function strandedWarning(own: OwnAccount, root: Store): Reason {
+  const team = teamName(root);
+  const text = reason`${team}: some writes or files may exist only on this device, which is out of it or leaving: ${remedy(own, root)}`;
+  return coded("team-ended", { team }, text);
+}
+
+/**
+ * Names the former teams whose export the phrase would not open. It has no key in a copy that shows the person's
+ * removal, nor if it is younger than that removal.
+ */
+export function lockedExports(own: OwnAccount, stranded: readonly Store[]): Reason[] {
+  const { phraseKey } = own.notes;
+  if (phraseKey === undefined) return [];
+  // A backup leaves out a team that the person has left, unless it has stranded data.
+  const isExported = (root: Store): boolean =>
+    own.hasTeam(root) || stranded.includes(root) || own.ports.departures.stateOf(root)?.kind !== "left";
+  return formerTeams(own)
+    .filter((root) => isExported(root) && cipherOf(root) !== undefined && !isCovered(root, phraseKey))
+    .map(
+      (root) =>
+        reason`${teamName(root)}: you are out of it, so the phrase does not open it: ${remedy(own, root)}`,
+    );
+}
+
+function remedy({ ports }: OwnAccount, root: Store): Reason {
+  if (ports.departures.stateOf(root)?.kind === "leaving")
+    return reason`${advice("sync", "sync")} when a member is online`;
+  return reason`to keep its data, ${advice("copy-store", "copy it")}; then ${advice("delete-store", "delete this copy")}`;
+}
+
+/** A destroyed team does not count, because its owner has chosen to end it with all its data. */
+function formerTeams(own: OwnAccount): Store[] {
+  const { catalog, lifecycle } = own.ports;
+  if (own.root === undefined) return [];
+  const accounts = [own.root, own.formerEntry?.store];
+  return catalog.open().filter((root) => {
+    if (root.parent || accounts.includes(root) || own.isActive(root)) return false;
+    const entry = catalog.entryOf(root);
+    return entry !== undefined && root.roster.wasAdmitted(root.author) && !lifecycle.isDestroyed(entry);
+  });
+}
