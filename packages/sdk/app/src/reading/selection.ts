@@ -137,7 +137,9 @@ function whereOf(schema: TableSchema, where: object): Where {
  * select all rows for a caller that has lost a value, and it may delete them next.
  */
 function checkNamesRows(schema: TableSchema, name: string, condition: unknown): void {
-  const isId = name === "id" || schema.fields.get(name)?.refersTo !== undefined;
+  const field = schema.fields.get(name);
+  const isRef = field !== undefined && "refersTo" in field && field.refersTo !== undefined;
+  const isId = name === "id" || isRef;
   const lacks = (operator: string): boolean =>
     isPlainObject(condition) && operator in condition && condition[operator] === undefined;
   if (lacks("in") || (isId && (condition === undefined || lacks("has"))))
