@@ -210,6 +210,6 @@ it("tells a device which an older backup has let in that its person was removed"
   const removal = "ann says that this node was admitted by ben (recovery phrase), who is no longer a member";
   await until(async () => expect((await next.run(["store", "sync"])).err).toContain(`error: ${removal}`));
   const { err } = await next.run(["put", "rent", "900", "--wait", "ann", "--wait-timeout", "1s"]);
-  expect(err).toContain(`error: written here, but it does not sync: ${removal}`);
+  expect(err).toContain(`error: ${removal}: it keeps its copy, but takes no new writes`);
   expect(err).not.toMatch(/offline|syncs later/);
 });
