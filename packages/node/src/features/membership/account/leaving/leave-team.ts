@@ -271,6 +271,6 @@ export async function noteTeamGone(own: OwnAccount, genesisHash: Hash): Promise<
 
 function shutOut(root: Store): LatticeError {
   const team = teamName(root);
-  const text = reason`this device is out of "${team}": leave it on one that is still in, or ${advice("force", "force it")} off the list`;
+  const text = reason`this device is out of "${team}": leave it on one that is still in, or ${advice("force", "force it")} to take it off the list`;
   return new LatticeError("failed-precondition", coded("team-ended", { team }, text));
 }
