@@ -20,7 +20,7 @@ import { deliverEnding, isDestroyedHere } from "./deliver-ending.ts";
 import { formerAccountCopies } from "./former-accounts.ts";
 import { notSynced, type LeaveRequest } from "./leave-request.ts";
 import { leaveAsPerson, noteTeamGone, remainingKeyWarnings } from "./leave-team.ts";
-import { assertPrivateRowsSent, assertTeamsPassedOn } from "./stranded-data.ts";
+import { assertPrivateRowsSent, assertTeamsPassedOn } from "./assert-passed-on.ts";
 
 const DEVICE_REMOVED =
   "the account itself is not deleted, because it had removed this device: use another one, or recover first";

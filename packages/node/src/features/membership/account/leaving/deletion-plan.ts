@@ -24,7 +24,7 @@ import type { OwnAccount } from "../own-account.ts";
 import { enterFormerAccounts } from "./former-accounts.ts";
 import { notSynced, phraseFor, type LeaveRequest } from "./leave-request.ts";
 import { askKeepers, assertMayLeave, enterToLeave } from "./leave-team.ts";
-import { assertTeamsPassedOn } from "./stranded-data.ts";
+import { assertTeamsPassedOn } from "./assert-passed-on.ts";
 
 const NEWER_NOT_DELETED = coded(
   "account-not-deleted",

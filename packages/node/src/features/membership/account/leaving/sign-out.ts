@@ -12,7 +12,6 @@
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
-import { loadRareSteps } from "#rare-account-steps";
 import { teamName } from "../../../../stores/store-name.ts";
 import type { AccountParts } from "../account-parts.ts";
 import { confirmedGaps } from "../confirmed-gaps.ts";
@@ -21,6 +20,8 @@ import type { OwnAccount } from "../own-account.ts";
 import { PHRASE_IN_BOUND_PASSKEY } from "../phrase-errors.ts";
 import type { Gap } from "../recovery-gaps.ts";
 import { usableCopyOf } from "../teams/team-copies.ts";
+import { strandedData } from "../teams/stranded-data.ts";
+import { assertPrivateRowsSent } from "./assert-passed-on.ts";
 
 type AccountState = { kind: "unused" } | { kind: "active" | "leaving" | "ended"; root: Store };
 
@@ -34,10 +35,7 @@ export async function assertMaySignOut(
   // The state is that of the new account, and says nothing about the rows that are still in the old one.
   if (own.isMoving) throw notSaved(MOVE_UNFINISHED);
   const state = stateOf(own);
-  if (state.kind === "ended") {
-    const { assertPrivateRowsSent } = await loadRareSteps();
-    await assertPrivateRowsSent(own, state.root);
-  }
+  if (state.kind === "ended") await assertPrivateRowsSent(own, state.root);
   if (state.kind !== "active") return;
 
   if (phrase !== undefined) own.phrase.assert(phrase);
@@ -68,7 +66,6 @@ export async function stepDown(own: OwnAccount): Promise<void> {
 /** Whether the person has left a team, and this device's copy has nothing that it has not passed on. */
 export async function isGivenUp(own: OwnAccount, root: Store): Promise<boolean> {
   if (own.listed(root)?.isGone !== true || !own.ports.departures.isOutside(root)) return false;
-  const { strandedData } = await loadRareSteps();
   return (await strandedData(own, root)).length === 0;
 }
 

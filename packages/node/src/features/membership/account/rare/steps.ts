@@ -5,7 +5,6 @@
 export { removeDevice } from "../device-removal.ts";
 export { deleteAccount } from "../leaving/delete-account.ts";
 export { destroyTeam, leaveTeam } from "../leaving/leave-team.ts";
-export { assertPrivateRowsSent, strandedData } from "../leaving/stranded-data.ts";
 export { awaitLinked, joinByLink } from "../linking.ts";
 export { prepareMove } from "../move/prepare-move.ts";
 export { renewPhrase } from "../move/renew-phrase.ts";

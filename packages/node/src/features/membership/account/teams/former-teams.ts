@@ -9,23 +9,14 @@ import { cipherOf } from "@lattice/kernel/internal";
 import { advice, coded, reason, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
 import { isCovered } from "../../people/phrases.ts";
-import { hasNoData } from "../data-store.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { strandedData } from "./stranded-data.ts";
 
 /** The former teams with writes or files that no member has confirmed. */
 export async function strandedTeams(own: OwnAccount): Promise<Store[]> {
-  const roots = formerTeams(own).filter((root) => !own.ports.departures.isHandedOver(root));
-  const areStranded = await Promise.all(roots.map((root) => hasUnconfirmedData(own, root)));
-  return roots.filter((root, at) => areStranded[at]! && root.isOpen);
-}
-
-async function hasUnconfirmedData(own: OwnAccount, root: Store): Promise<boolean> {
-  const { parts, onlyHereFileCount } = await own.ports.custody.report(root);
-  // The node also writes by itself, such as its name or a new key. In a store without data, nothing is lost with that.
-  const hasWrites = parts.some(
-    ({ store, unconfirmedCount }) => unconfirmedCount > 0 && store.isOpen && !hasNoData(store),
-  );
-  return hasWrites || onlyHereFileCount > 0;
+  const roots = formerTeams(own);
+  const risks = await Promise.all(roots.map((root) => strandedData(own, root)));
+  return roots.filter((root, at) => risks[at]!.length > 0 && root.isOpen);
 }
 
 export function strandedWarning(own: OwnAccount, root: Store): Reason {
