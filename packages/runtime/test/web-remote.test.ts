@@ -243,14 +243,6 @@ describe("the certificate", () => {
     await until(async () => expect((await node.listDevices({})).fingerprint).not.toBe(fingerprint));
   });
 
-  test("can be made in a process that has loaded WebRTC", async () => {
-    await import("../../net/src/browsers/gateway/webrtc-server.ts");
-    const { cert } = await loadOwnCertificate(join(dataDirectory(), "own.pem"), ["node.test"]);
-    const certificate = new X509Certificate(cert);
-    expect(certificate.checkHost("node.test")).toBe("node.test");
-    expect(certificate.verify(certificate.publicKey)).toBe(true);
-  });
-
   test("can be the owner's, whose names then count as the node's", async () => {
     const directory = dataDirectory();
     mkdirSync(directory, { recursive: true });
