@@ -94,4 +94,16 @@ describeInBrowser("drafts in forms and logs", () => {
     await screen.use(page.getByRole("link", { name: "Data" }));
     expect(await page.getByLabel("Your text", { exact: true }).textContent()).toBe("second");
   });
+
+  it("shows the edits of a row that it may no longer save", async () => {
+    const inBills = (...words: string[]): Promise<string> => ann.answer(...words, "--store", "bills");
+    const path = pathOf(await ann.answer("store", "create", "bills", "--root", "--type", "rows"));
+    await inBills("insert", "due", "--new", "id=a", "note=old");
+    await ben.answer("team", "join", await inBills("peer", "invite"));
+    const page = await screen.open(ben, path);
+    await screen.use(button("Open row a"));
+    await page.getByRole("dialog").getByLabel("note").fill("my draft");
+    await inBills("peer", "role", "ben", "reader", "--yes");
+    expect(await page.getByLabel("Your text", { exact: true }).textContent()).toBe("note: my draft");
+  });
 });

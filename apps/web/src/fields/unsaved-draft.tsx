@@ -9,24 +9,38 @@ import "../value/value.css";
 /** Shows the kept draft of a form that is gone because this node may no longer write. */
 export function UnsavedDraft({ id, draftKey }: Readonly<Record<"id" | "draftKey", string>>): ReactNode {
   const [draft, , forget] = useKept<BytesDraft | null>(draftKey, null);
+  return <UnsavedText id={id} text={draft?.text ?? ""} onDiscard={forget} />;
+}
+
+interface UnsavedTextProps {
+  readonly id: string;
+  readonly text: string;
+  /** Undefined if the form has its own button for that. */
+  readonly onDiscard?: () => void;
+}
+
+/** Lets the user copy what this node may no longer write. */
+export function UnsavedText({ id, text, onDiscard }: UnsavedTextProps): ReactNode {
   // The role is not known yet.
   const { isPending } = useStoreStatus(id);
-  if (isPending || draft === null || draft.text === "") return null;
+  if (isPending || text === "") return null;
   return (
     <Notice
       kind="warning"
       actions={
         <>
-          <CopyButton text={draft.text} what="your text" withText />
-          <button type="button" className="button" onClick={forget}>
-            Discard
-          </button>
+          <CopyButton text={text} what="your text" withText />
+          {onDiscard && (
+            <button type="button" className="button" onClick={onDiscard}>
+              Discard
+            </button>
+          )}
         </>
       }
     >
       This device cannot write here now, so your text is not saved.
       <pre className="value-text" dir="auto" role="group" tabIndex={0} aria-label="Your text">
-        {draft.text}
+        {text}
       </pre>
     </Notice>
   );

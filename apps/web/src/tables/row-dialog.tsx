@@ -10,6 +10,7 @@ import { LatticeError } from "@lattice/model/errors";
 import { toHex } from "@lattice/model/internal/bytes";
 import { keys, reloadStores, useMemberNames } from "../data/queries.ts";
 import { repeatSearches } from "../data/use-search.ts";
+import { UnsavedText } from "../fields/unsaved-draft.tsx";
 import { ChangedNotice } from "../inputs/changed-notice.tsx";
 import { TextField } from "../inputs/text-field.tsx";
 import { useKept } from "../inputs/use-kept.ts";
@@ -110,6 +111,9 @@ function RowForm(props: RowDialogProps & { readonly row: WholeRow | undefined })
   const added = checkNewFields(draft.added, taken);
   const isNameTaken = tableName === undefined && tables.some(({ name }) => name === table);
   const written = [...edited, ...added.filter(({ name, text }) => (name + text).trim() !== "")];
+  const typedLines = written.map(
+    (field) => `${field.name}: ${"saved" in field ? field.edit!.text : field.text}`,
+  );
   const save = useMutation({
     mutationFn: async () => {
       if (table === "") throw new LatticeError("invalid-argument", "give the table a name");
@@ -217,7 +221,11 @@ function RowForm(props: RowDialogProps & { readonly row: WholeRow | undefined })
           )
         );
       })}
-      {mayWrite && <NewFields fields={added} onChange={(next) => change({ added: next })} />}
+      {mayWrite ? (
+        <NewFields fields={added} onChange={(next) => change({ added: next })} />
+      ) : (
+        <UnsavedText id={id} text={typedLines.join("\n")} />
+      )}
       {overtaken.map(({ name, saved, edit }) => (
         <ChangedNotice
           key={name}
