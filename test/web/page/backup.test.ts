@@ -187,7 +187,13 @@ describeOnScreens("backups and imports", (screen) => {
     await screen.use(button("Open the store"));
     await expectShown(page.getByRole("heading", { name: /^This \w+ is locked$/ }));
     await screen.check("locked");
+    await screen.type(field, "legal winner thank year wave sausage worth useful legal winner thank yellow");
+    await screen.use(button("Unlock"));
+    const refusal = page.getByText("Could not unlock it");
+    await expectShown(refusal);
     await screen.type(field, phrase);
+    // If the error went only with the focus, the button would move away from under the click.
+    await refusal.waitFor({ state: "detached" });
     await screen.use(button("Unlock"));
     await expectShown(page.getByRole("heading", { name: "flat has 1 key" }));
     await page.goto("about:blank");

@@ -32,7 +32,7 @@ export function CreateTeamDialog({ onClose }: { readonly onClose: () => void }):
   };
   return (
     <Dialog title="Create a team" onClose={onClose}>
-      <form onSubmit={onSubmit} onChange={() => create.isError && create.reset()}>
+      <form onSubmit={onSubmit} onInput={() => create.isError && create.reset()}>
         <TextField
           label="Name"
           value={draft.name}

@@ -26,7 +26,7 @@ export function ConfirmDialog(props: ConfirmDialogProps): ReactNode {
   };
   return (
     <Dialog title={title} onClose={onClose}>
-      <form onSubmit={onSubmit} onChange={() => action.isError && action.reset()}>
+      <form onSubmit={onSubmit} onInput={() => action.isError && action.reset()}>
         {children}
         <Problem error={action.error} />
         <div className="form-end">

@@ -49,7 +49,7 @@ export function InviteDialog({ id: opened, onClose }: InviteDialogProps): ReactN
       wide={invite.isSuccess}
     >
       {invite.data === undefined ? (
-        <form onSubmit={onSubmit} onChange={() => invite.isError && invite.reset()}>
+        <form onSubmit={onSubmit} onInput={() => invite.isError && invite.reset()}>
           {id === opened ? null : (
             <p>A child store has the members of its root, so the invite is for both.</p>
           )}

@@ -111,7 +111,7 @@ function EntryForm({ verb, enter, children }: EntryFormProps): ReactNode {
     entering.mutate();
   };
   return (
-    <form className="stack" onSubmit={onSubmit} onChange={() => entering.isError && entering.reset()}>
+    <form className="stack" onSubmit={onSubmit} onInput={() => entering.isError && entering.reset()}>
       {children}
       <Problem error={entering.error} />
       <Button type="submit" variant="primary" isBusy={entering.isPending}>

@@ -44,7 +44,7 @@ function UnlockForm({ id }: { readonly id: string }): ReactNode {
     unlock.mutate();
   };
   return (
-    <form className="stack" onSubmit={onSubmit} onChange={() => unlock.isError && unlock.reset()}>
+    <form className="stack" onSubmit={onSubmit} onInput={() => unlock.isError && unlock.reset()}>
       <PhraseField value={phrase} onChange={setPhrase} />
       <Problem what="Could not unlock it" error={unlock.error} />
       <div>
