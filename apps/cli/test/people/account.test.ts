@@ -214,7 +214,7 @@ it("leads a device back that a removal has taken along", async () => {
   await until(async () => expect(await said("account status")).toMatch(/mistake.*"account recover"/));
   expect(await said("account delete")).toContain("other devices keep theirs");
   await until(async () =>
-    expect(await said("put a 1 --wait keeper --wait-timeout 1s")).toMatch(/does not sync: .*removed/),
+    expect(await said("put a 1 --wait keeper --wait-timeout 1s")).toMatch(/removed.*no new writes/),
   );
   const next = await desk.answer("account", "link", "--no-wait");
   expect(await said(`account join ${next} --yes`)).toContain('run "account recover"');
