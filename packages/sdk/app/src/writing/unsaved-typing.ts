@@ -11,6 +11,8 @@ import { fromHex, LatticeError, toHex } from "@lattice/model";
 import { rowsV1, type RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
 
+const TRY_COUNT_MAX = 5;
+
 export interface Unsaved {
   /** Typing into fields, and new rows. Each change has `expected`, so it never replaces a later value or deletion. */
   readonly changes: readonly rowsV1.Change[];
@@ -46,18 +48,23 @@ export async function keepUnsavedTyping(options: UnsavedTypingOptions): Promise<
 
   const keys = withStorage((storage) => Object.keys(storage).filter((key) => key.startsWith(prefix))) ?? [];
   // A time follows the prefix, so this is the order in which the pages have ended.
-  for (const key of keys.sort()) {
-    // There are keys only if the storage is available, so these two calls need no `withStorage`.
-    const isFinished = await writeEntry(options.client, localStorage.getItem(key));
-    if (isFinished) localStorage.removeItem(key);
-  }
+  for (const key of keys.sort()) await finishEntry(options.client, key);
+}
+
+/** Writes an entry, and removes it unless it is worth another try at the next start. */
+async function finishEntry(client: UnsavedTypingOptions["client"], key: string): Promise<void> {
+  const json = withStorage((storage) => storage.getItem(key));
+  // Another tab may have removed the entry meanwhile.
+  if (json === undefined || json === null) return;
+  const isFinished = await writeEntry(client, json);
+  if (isFinished) withStorage((storage) => storage.removeItem(key));
 }
 
 /**
  * After `visibilitychange`, a page keeps running, so it only writes its typing at once, whether it is now hidden or
  * shown. After `pagehide` it may end, so it also leaves the typing in `localStorage`.
  */
-function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTypingOptions): void {
+function saveWhenPageEnds(prefix: string, { client, unsaved, flush, closed }: UnsavedTypingOptions): void {
   const onEvent = ({ type }: Event): void => {
     const { changes, texts } = unsaved();
     if (changes.length + texts.length === 0) return;
@@ -69,8 +76,9 @@ function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTyp
       texts: texts.map((text) => toHex(rowsV1.PushTextRequest.toBinary(text))),
     };
     if (type === "pagehide") withStorage((storage) => storage.setItem(key, JSON.stringify(entry)));
-    // If the page lives long enough to finish the write, the next one has nothing to do. `flush` never rejects.
-    void flush().then(() => withStorage((storage) => storage.removeItem(key)));
+    // If the page lives long enough, the next one has nothing to do. `flush` also resolves after a failed write, so
+    // only writing the entry shows that it may go.
+    void flush().then(() => finishEntry(client, key));
   };
 
   // `visibilitychange` is fired at the document. With capture, this listener on the window gets it first.
@@ -86,10 +94,9 @@ function saveWhenPageEnds(prefix: string, { unsaved, flush, closed }: UnsavedTyp
  * text is a write of its own, so one that is refused for good does not stop the others. After a temporary failure, the
  * whole entry is repeated next time. A damaged entry counts as finished.
  */
-function writeEntry(client: UnsavedTypingOptions["client"], json: string | null): Promise<boolean> {
+function writeEntry(client: UnsavedTypingOptions["client"], json: string): Promise<boolean> {
   return attempt(async () => {
-    // Another tab may have removed the entry meanwhile.
-    const { changes = [], texts = [] } = JSON.parse(json ?? "{}") as Partial<Entry>;
+    const { changes = [], texts = [] } = JSON.parse(json) as Partial<Entry>;
     const writes = [
       ...changes.map((hex) => () => client.write({ changes: [rowsV1.Change.fromBinary(fromHex(hex)!)] })),
       ...texts.map((hex) => () => client.pushText(rowsV1.PushTextRequest.fromBinary(fromHex(hex)!))),
@@ -105,16 +112,22 @@ function writeEntry(client: UnsavedTypingOptions["client"], json: string | null)
 /**
  * Resolves to whether `save` is finished: it has succeeded, or can never succeed. It is not finished if it fails for a
  * temporary reason, or itself resolves to false.
+ *
+ * The tab that runs the node often changes while pages reload, and the outcome of a write is then unknown. That write is
+ * repeated at once, before the user can type over the value that it expects.
  */
-async function attempt(save: () => Promise<object | boolean>): Promise<boolean> {
+async function attempt(save: () => Promise<object | boolean>, triesLeft = TRY_COUNT_MAX): Promise<boolean> {
   try {
     return (await save()) !== false;
   } catch (caught) {
     const error = LatticeError.from(caught);
+    const isInDoubt = error.details["outcome"] === "unknown";
+    if (isInDoubt && triesLeft > 1) return await attempt(save, triesLeft - 1);
+
     // oxlint-disable-next-line no-console
     console.warn(`Lattice: the last typing before this page was closed could not be saved: ${error.message}`);
     // `closed` is final only for this page. The next one opens the team again.
-    const isTemporary = error.retry || error.code === "closed";
+    const isTemporary = isInDoubt || error.retry || error.code === "closed";
     return !isTemporary;
   }
 }
