@@ -6,8 +6,8 @@
  * If both hellos have the same fingerprint, nobody sends a frontier, and the opening is done at once. If they name different
  * checkpoints, the two sides are *apart* until one of them switches, which ends the session.
  */
-import { equalBytes, LatticeError, type Clock, type PubKey } from "@lattice/model";
-import { VERSION } from "@lattice/model/internal/version";
+import { equalBytes, LatticeError, SetSum, type Clock, type PubKey } from "@lattice/model";
+import { PREVIOUS_RELEASE, VERSION } from "@lattice/model/internal/version";
 import { STORE_LEVEL, type Tip } from "@lattice/kernel";
 import type { Greeting, SharedStore } from "@lattice/kernel/internal";
 import type { sync } from "@lattice/proto";
@@ -23,6 +23,7 @@ import {
 import type { Outbox } from "./outbox.ts";
 
 const NONE = new Uint8Array(0);
+const UPDATE_NEWCOMER = `this node's Lattice is too old: update it to ${PREVIOUS_RELEASE} or later`;
 
 type Phase =
   | { readonly kind: "new" }
@@ -113,11 +114,17 @@ export class Opening {
   }
 
   /**
-   * Answers the hello of a release that is too old. It would take `Refused` for a lost copy. A hello of another protocol
-   * makes it ask for an update instead, even if that is this node's second one. It then ends the session.
+   * Answers the hello of a release that is too old, which then ends the session.
+   *
+   * A newcomer has only the genesis, and its join shows the text of a refusal to the user. Any other node would take
+   * `Refused` for a lost copy. A hello of another protocol makes it ask for an update instead, even if that is this node's
+   * second one.
    */
-  turnAway(): void {
-    this.start(NO_PROTOCOL_VERSION);
+  turnAway({ fingerprint }: sync.Hello): void {
+    const isNewcomer = SetSum.decode(fingerprint)?.count === 1;
+    if (!isNewcomer) return this.start(NO_PROTOCOL_VERSION);
+    const refused = { code: "permission-denied", message: UPDATE_NEWCOMER, level: STORE_LEVEL };
+    this.#options.send({ oneofKind: "refused", refused });
   }
 
   async receiveHello(hello: sync.Hello): Promise<void> {

@@ -400,7 +400,7 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
     const message = this.#software === undefined ? mustUpdate(hello) : undefined;
     if (message === undefined) return this.#opening.receiveHello(hello);
     this.#outdated = { kind: "refused", code: OUTDATED, message };
-    this.#opening.turnAway();
+    this.#opening.turnAway(hello);
   }
 
   #endAsRefused(refused: sync.Refused): void {

@@ -1,6 +1,6 @@
 import { VERSION } from "@lattice/model/internal/version";
 import { sync } from "@lattice/proto";
-import { SET_SUM_BYTES } from "@lattice/model";
+import { SET_SUM_BYTES, SetSum, sha256 } from "@lattice/model";
 import { expect, it, vi } from "vitest";
 import { Team } from "../../../test/harness/stores/team.ts";
 import { Wire } from "../../../test/harness/stores/wire.ts";
@@ -19,7 +19,7 @@ async function greet(hello: Partial<sync.Hello>) {
   const team = new Team(2);
   const onHello = vi.fn<() => void>();
   const fake = new FakePeer(await team.member(0), team.clock, team.signers[1]!.publicKey, { onHello });
-  await fake.hello({ ...hello, fingerprint: new Uint8Array(SET_SUM_BYTES) });
+  await fake.hello({ fingerprint: new Uint8Array(SET_SUM_BYTES), ...hello });
   await fake.say({ oneofKind: "frontier", frontier: { tips: [], last: true } });
   await fake.rest();
   fake.session.close();
@@ -49,6 +49,14 @@ it.each(TOO_OLD)(
     expect(onHello).not.toHaveBeenCalled();
   },
 );
+
+it("a newcomer of 0.5, whose join names no version, is told at its first sync to update", async () => {
+  const genesisOnly = new SetSum();
+  genesisOnly.add(sha256(Uint8Array.of(1)));
+  const { heard, end } = await greet({ level: 4, software: "0.5.0", fingerprint: genesisOnly.encode() });
+  expect(heard.slice(1)).toMatchObject([{ refused: { message: expect.stringContaining("update it to 0.6") } }]);
+  expect(end).toMatchObject({ kind: "refused", code: OUTDATED });
+});
 
 it.each([...TOO_OLD, { level: 4, version: 2 }])(
   "a newcomer with %j is told to update, and not admitted",
