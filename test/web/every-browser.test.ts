@@ -14,11 +14,12 @@ const HASH_OF = `hashOf = async (blob) => model.toHex(model.sha256(new Uint8Arra
 const hashOf = (path: string): string => createHash("sha256").update(readFileSync(path)).digest("hex");
 
 /** Clicks the innermost element with this text as soon as it is there. */
-async function click(tab: Tab, text: string): Promise<void> {
-  const last = `[...document.querySelectorAll("body *")].findLast((each) => each.textContent.trim() === "${text}")`;
-  await until(async () =>
-    expect(await run(tab, `const found = ${last}; found?.click(); return found !== undefined`)).toBe(true),
-  );
+async function click(tab: Tab, text: string, selector = "body *"): Promise<void> {
+  const clicking = `const all = [...document.querySelectorAll("${selector}")];
+    const found = all.findLast((each) => each.textContent.trim() === "${text}");
+    if (found === undefined) throw new Error("the page has no ${text}: " + document.body.innerText);
+    found.click();`;
+  await until(() => run<void>(tab, clicking));
 }
 
 async function expectText(tab: Tab, text: string): Promise<void> {
@@ -126,8 +127,8 @@ describeInEngines(
         `Object.defineProperty(document, "visibilityState", { value: "visible" });
         return document.dispatchEvent(new Event("visibilitychange", { bubbles: true }))`,
       );
-      // The last "notes" on the home page leads to the store's activity.
-      await click(page, "notes");
+      // Each link with this name leads to a tab of the store.
+      await click(page, "notes", "a");
       await click(page, "Data");
       await expectText(page, "Upload");
       await expectText(page, "scan.bin");
@@ -142,7 +143,7 @@ describeInEngines(
 
     it("the page of the node downloads a backup, and reads it for an import", async () => {
       const page = await open(await host.answer("node", "link"));
-      await click(page, "notes");
+      await click(page, "notes", "a");
       await click(page, "Settings");
       await click(page, "Download a backup");
       await expectText(page, "Sent the whole backup");
