@@ -59,6 +59,6 @@ export interface RestoredItem {
   readonly hadConflict?: boolean;
   /** Only in a revert: a later or concurrent write has changed all or a part of it, and that change stays. */
   readonly keepsLaterChange?: boolean;
-  /** Only with `unchanged`: it differs, but stays as it is, because this device cannot open its values in a circle. */
+  /** Only with `unchanged`: it differs, but stays as it is, because it is in a circle that the task cannot open or does not name. */
   readonly isSealed?: boolean;
 }

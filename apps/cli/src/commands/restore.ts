@@ -64,8 +64,9 @@ async function restore(context: Context, args: CommandArguments): Promise<void> 
   output.show("RestoreStoreReply", reply, () => restoreLines(reply, { atMs, isDone: !dryRun, noun, output }));
   if (reply.missingFileCount > 0) output.warn(missingFilesText(reply, noun));
   if (dryRun && changeCountOf(reply) > 0) output.note("nothing has changed yet");
-  if (reply.undoMs > 0n)
-    output.note(`to undo this, restore the time ${new Date(Number(reply.undoMs)).toISOString()}`);
+  if (reply.undoMs === 0n) return;
+  const scope = args.value("circle") === undefined ? "" : " with the same --circle";
+  output.note(`to undo this, restore the time ${new Date(Number(reply.undoMs)).toISOString()}${scope}`);
 }
 
 async function inCircle(context: Context, args: CommandArguments, prefix: Uint8Array): Promise<Uint8Array> {

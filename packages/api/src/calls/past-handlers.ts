@@ -12,6 +12,9 @@ import { isRepaired, methodOf } from "./call-handlers.ts";
 /** All stores of a node share one bound on scratch states. */
 const pasts = new WeakMap<NodeCore, Past>();
 
+const WHO_RESTORES = "to restore a circle, name it on a device that can open its values";
+const WHO_REVERTS = "repeat this on a device that is in the circle and can open its values";
+
 export async function callAt(
   node: NodeCore,
   request: daemon.CallAtRequest,
@@ -55,7 +58,7 @@ export async function restoreStore(
   return {
     ...fieldsOf(report),
     undoMs: BigInt(report.undoMs ?? 0),
-    warnings: [...sealedWarnings(report), ...(opened.isOpen ? node.storeWarnings(opened) : [])],
+    warnings: [...sealedWarnings(report, WHO_RESTORES), ...(opened.isOpen ? node.storeWarnings(opened) : [])],
   };
 }
 
@@ -72,7 +75,7 @@ export async function revertWrites(
     ...fieldsOf(report),
     keptCount: report.keptCount,
     kept: report.kept,
-    warnings: [...sealedWarnings(report), ...(opened.isOpen ? node.storeWarnings(opened) : [])],
+    warnings: [...sealedWarnings(report, WHO_REVERTS), ...(opened.isOpen ? node.storeWarnings(opened) : [])],
   };
 }
 
@@ -95,10 +98,10 @@ function fieldsOf(report: RestoreReport): Omit<daemon.RestoreStoreReply, "undoMs
   };
 }
 
-function sealedWarnings({ sealedCount }: RestoreReport): string[] {
+function sealedWarnings({ sealedCount }: RestoreReport, remedy: string): string[] {
   if (sealedCount === undefined) return [];
   const rows = counted(sealedCount, "row of a circle is", "rows of circles are");
-  return [`${rows} left out, because this device cannot open the values: ask somebody in the circle`];
+  return [`${rows} left out: ${remedy}`];
 }
 
 function archivesOf(node: NodeCore, store: Store): { findArchive: ArchiveFinder } {

@@ -153,7 +153,7 @@ it("needs no force if the person who stays is in all of those circles", async ()
   expect(await textsIn(phone.team.circleWith(["ann"]).tables.messages)).toEqual(["Hello"]);
 });
 
-it("warns an outsider who restores a time of the rows that are left out", async () => {
+it("leaves circles out of a restore of the team's tables, and says so", async () => {
   const { ben, cara, settled } = await clubInMemory();
   const { notes } = ben.circle("board").tables;
   await notes.insert({ id: "a", text: "Agenda" });
@@ -162,9 +162,13 @@ it("warns an outsider who restores a time of the rows that are left out", async 
   await notes.update("a", { text: "Budget" });
   await settled();
 
-  expect((await cara.tablesStore.restore(thenMs)).warnings).toEqual([
-    "1 row of a circle is left out, because this device cannot open the values: ask somebody in the circle",
-  ]);
-  expect(await ben.tablesStore.restore(thenMs)).toMatchObject({ changedCount: 1, warnings: [] });
+  for (const { tablesStore } of [cara, ben])
+    expect((await tablesStore.restore(thenMs)).warnings).toEqual([
+      "1 row of a circle is left out: to restore a circle, name it on a device that can open its values",
+    ]);
+  expect(texts(await notes.list())).toEqual(["Budget"]);
+
+  const prefix = (await ben.tablesStore.client.tables({ prefix: "$" })).tables[0]!.name;
+  expect(await ben.tablesStore.restore(thenMs, { prefix })).toMatchObject({ changedCount: 1, warnings: [] });
   expect(texts(await notes.list())).toEqual(["Agenda"]);
 });

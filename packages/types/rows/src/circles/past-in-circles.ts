@@ -1,8 +1,10 @@
 /**
  * `store restore` and `store revert` in a store with circles. A sealed value opens only with its author, so an old one
  * cannot simply be written again. They compare opened values, and seal the old ones again. A row that needs a value
- * which this device cannot open stays as it is, and is reported. Deleting or restoring a whole row needs no key.
- * But an outsider's restore deletes none, because they cannot see what that would take from others.
+ * which this device cannot open stays as it is, and is reported.
+ *
+ * The same holds for all rows of a circle that this device is not in, because its user cannot see what a change would
+ * take from others or bring back. A restore also leaves out each circle that its prefix does not name.
  */
 import { HEAD_COUNT_MAX } from "@lattice/kvstore/internal";
 import { sha256Parts, toHex, utf8 } from "@lattice/model";
@@ -13,12 +15,13 @@ import { isValue } from "../state/content.ts";
 import { cellName, type RowName } from "../state/keys.ts";
 import type { RowReader } from "../state/lens.ts";
 import { headsOf, StoredRow } from "../state/stored-row.ts";
+import { decodeUtf8 } from "../utf8.ts";
 import type { Outcome, PastSealer } from "../write/past-sealer.ts";
 import { writesValues, type Context } from "../write/submit.ts";
 import { CircleLens, isRemovalOrMark, withLenses, writtenValueOf } from "./circle-lens.ts";
 import { looksSealed, openValue, type WrittenValue } from "./sealed-value.ts";
 import { hasValue, sealWrite } from "./sealed-write.ts";
-import { parseStoredCircleTable } from "./stored-name.ts";
+import { parseStoredCircleTable, prefixOf } from "./stored-name.ts";
 import { whenAllReady } from "./write-in-circles.ts";
 
 type Steps<Task> = (context: Context, task: Task, sealer: PastSealer) => AsyncIterable<RestoredItem[]>;
@@ -28,7 +31,7 @@ export async function* restoreInCircles(
   task: RestoreTask,
   restore: Steps<RestoreTask>,
 ): AsyncIterable<RestoredItem[]> {
-  const sealer = await sealerFor(context, { ...task, sparesOthersRows: true });
+  const sealer = await sealerFor(context, task);
   yield* restore(sealer.context, { ...task, past: sealer.past }, sealer);
 }
 
@@ -41,10 +44,8 @@ export async function* revertInCircles(
   yield* revert(sealer.context, { ...task, past: sealer.past, ops: sealer.opened(task.ops) }, sealer);
 }
 
-interface Task extends Pick<RestoreTask, "past" | "dryRun"> {
-  /** Deletes no row of a circle that this device is not in. */
-  readonly sparesOthersRows?: boolean;
-}
+/** A revert names writes, and has no prefix. */
+type Task = Pick<RestoreTask, "past" | "dryRun"> & Partial<Pick<RestoreTask, "prefix">>;
 
 async function sealerFor(context: Context, task: Task): Promise<Sealer> {
   const circles = await context.circles?.();
@@ -86,7 +87,7 @@ class Sealer implements PastSealer {
     if (this.#task.dryRun) return undefined;
     const needed = new Set<Circle>();
     for (const name of names) {
-      const circle = this.#circleOf(name.table);
+      const circle = this.#coveredCircleOf(name.table);
       if (circle === undefined) continue;
       const { write } = plan(name);
       if (write === undefined || !write.cells.some(hasValue)) continue;
@@ -99,13 +100,12 @@ class Sealer implements PastSealer {
   seal(outcome: Outcome): Outcome {
     const { item, write } = outcome;
     if (write === undefined || parseStoredCircleTable(write.table) === undefined) return outcome;
-    const circle = this.#circleOf(write.table);
-    const isSpared = this.#task.sparesOthersRows === true && write.isDeleted && circle?.isInside() !== true;
-    if (isSpared) return leftOut(outcome);
+    const circle = this.#coveredCircleOf(write.table);
+    if (circle === undefined) return leftOut(outcome);
     if (!writesValues(write)) return outcome;
 
-    const plainFields = circle && this.#plainFieldsOf(write, circle);
-    if (circle === undefined || plainFields === undefined) return leftOut(outcome);
+    const plainFields = this.#plainFieldsOf(write, circle);
+    if (plainFields === undefined) return leftOut(outcome);
     return this.#task.dryRun ? outcome : { item, write: sealWrite(write, { circle, plainFields }) };
   }
 
@@ -114,7 +114,6 @@ class Sealer implements PastSealer {
    * a forged one again would make it count.
    */
   #plainFieldsOf(write: RowWrite, circle: Circle): Set<string> | undefined {
-    if (!circle.isInside()) return undefined;
     const earlier = new StoredRow(this.#task.past, write);
     if (write.birth !== undefined && !circle.counts(earlier.origin.author)) return undefined;
 
@@ -139,6 +138,14 @@ class Sealer implements PastSealer {
   #lensOf(table: string, read: StateReader): LenientLens | undefined {
     const circle = this.#circleOf(table);
     return circle && new LenientLens(circle, read);
+  }
+
+  /** Undefined unless the task may change the table's circle. */
+  #coveredCircleOf(table: string): Circle | undefined {
+    const circle = this.#circleOf(table);
+    if (circle?.isInside() !== true) return undefined;
+    const { prefix } = this.#task;
+    return prefix === undefined || decodeUtf8(prefix).startsWith(prefixOf(circle.id)) ? circle : undefined;
   }
 
   #circleOf(table: string): Circle | undefined {

@@ -2,7 +2,7 @@
 import { redateWrites } from "@lattice/kernel";
 import { Past } from "@lattice/kernel/internal";
 import { copiedSnapshot, switchStore, writeSnapshot } from "@lattice/kernel/internal/pruning";
-import { sha256, toHex } from "@lattice/model";
+import { sha256, toHex, utf8 } from "@lattice/model";
 import { expect, it } from "vitest";
 import { logOf } from "../../../../../test/harness/stores/team.ts";
 import { everyCircleTableName } from "../../src/circles/index.ts";
@@ -20,8 +20,9 @@ function now({ device: { clock } }: Member): number {
   return atMs;
 }
 
-function restore({ store }: Member, atMs: number, dryRun = false) {
-  return new Past().restore(store, { atMs, prefix: new Uint8Array(), dryRun });
+/** By default, it names the board. */
+function restore({ store }: Member, atMs: number, { dryRun = false, prefix = STORED_NOTES } = {}) {
+  return new Past().restore(store, { atMs, prefix: utf8(prefix), dryRun });
 }
 
 /** Returns a function that reverts the last write. */
@@ -40,7 +41,7 @@ it("an insider restores values by sealing them again, with a new key if needed, 
   await cara.pull(ann);
   await cara.pull(ben);
   const rootCount = cara.device.all().length;
-  expect((await restore(cara, atMs, true)).counts.changed).toBe(2);
+  expect((await restore(cara, atMs, { dryRun: true })).counts.changed).toBe(2);
   expect(cara.device.all()).toHaveLength(rootCount);
 
   expect((await restore(cara, atMs)).counts.changed).toBe(2);
@@ -53,18 +54,32 @@ it("an insider restores values by sealing them again, with a new key if needed, 
   });
 });
 
-it("an outsider brings whole rows back, deletes some only by a revert, and is told of the others", async () => {
+it("an outsider changes no row by a restore or a revert, and is told so", async () => {
   const { ann, ben } = await club();
   await ben.write({ kind: INSERT, fields: OLD }, { kind: INSERT, id: "b", fields: OLD });
   const atMs = now(ben);
   await ben.write({ fields: { rank: 2 } }, { kind: DELETE, id: "b" }, { kind: INSERT, id: "c", fields: OLD });
   const revert = reverter(ben);
   await ann.pull(ben);
-  const counts = { added: 1, changed: 0, unchanged: 0 };
-  expect(await restore(ann, atMs, true)).toMatchObject({ counts: { ...counts, deleted: 0 }, sealedCount: 2 });
-  expect(await revert(ann)).toMatchObject({ counts: { ...counts, deleted: 1 }, sealedCount: 1 });
+  const report = { counts: { added: 0, changed: 0, deleted: 0 }, sealedCount: 3 };
+  expect(await restore(ann, atMs, { prefix: "" })).toMatchObject(report);
+  expect(await restore(ann, atMs)).toMatchObject(report);
+  expect(await revert(ann)).toMatchObject(report);
   await ben.pull(ann);
-  expect(await ben.read()).toEqual({ a: { ...OLD, rank: 2 }, b: OLD });
+  expect(await ben.read()).toEqual({ a: { ...OLD, rank: 2 }, c: OLD });
+});
+
+it("an insider's restore changes only the circle that it names", async () => {
+  const { ben, cara } = await club();
+  const table = tableIn({ people: [ben.key, cara.key] });
+  await ben.write({ kind: INSERT, fields: OLD }, { kind: INSERT, table, fields: OLD });
+  const atMs = now(ben);
+  await ben.write({ kind: DELETE }, { kind: DELETE, table });
+  for (const prefix of ["", "$"])
+    expect(await restore(ben, atMs, { prefix })).toMatchObject({ counts: { added: 0 }, sealedCount: 2 });
+
+  await restore(ben, atMs);
+  expect([await ben.read(), await ben.read({ table })]).toEqual([{ a: OLD }, {}]);
 });
 
 it("an insider reverts one write after another, although each revert seals again", async () => {
