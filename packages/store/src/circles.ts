@@ -31,6 +31,8 @@ export interface Circle {
   isAbandoned(): boolean;
   /** Whether a device has ever belonged to somebody who was ever in the circle. Only the writes of such a device count. */
   counts(author: Uint8Array): boolean;
+  /** The person that a device belongs to. */
+  personOf(author: Uint8Array): PubKey;
   /** Changes whenever `isInside`, `open`, `lacksKeyOf` or `lacksNoteOf` may give other results. */
   version(): string;
   /** Changes less often: only with `isInside`, or if a value that has opened may no longer open. */

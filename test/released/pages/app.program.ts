@@ -9,7 +9,7 @@ const issues = table({ title: text, labels: setOf(text), description: richText()
 
 const app = defineApp({
   tables: { issues, notes },
-  circleTables: { messages: notes },
+  circleTables: { messages: table({ title: text }, { write: "writers" }) },
   account: { tables: { diary: notes }, keeper: () => Promise.resolve(keeperToken) },
 });
 

@@ -92,6 +92,10 @@ export class SealedCircle implements Circle {
     return this.view.counts(author);
   }
 
+  personOf(author: Uint8Array): PubKey {
+    return this.#current.root.source.system.personOf(author as PubKey);
+  }
+
   version(): string {
     const { view } = this.#current;
     return [this.accessVersion(), toHex(view.basis), view.offers.length, this.#missing.size].join();
@@ -165,10 +169,12 @@ export class SealedCircle implements Circle {
     return { key, person, isPhrase: false, isInside: true };
   }
 
-  /** Whether a person can open a key that none of the circle's present people seems to have. It also works outside the circle. */
+  /** Whether a person can open a key that none of the circle's other people seems to have. It also works outside the circle. */
   dependsOn(person: PubKey): boolean {
     const { root, view } = this.#current;
-    return opensStrandedKey(root.team.presentKeysOf(person), view, root.source.system);
+    const own = root.team.presentKeysOf(person);
+    const recipients = view.recipients.filter((key) => !own.some((each) => equalBytes(each, key)));
+    return opensStrandedKey(own, { offers: view.offers, recipients }, root.source.system);
   }
 
   /** See `CircleKeyring.sharingOffers`. */

@@ -5,16 +5,14 @@ import type { SystemState } from "@lattice/systemstore";
 import { wrapFor } from "../wraps.ts";
 import type { CircleView } from "./circle-view.ts";
 
-export function opensStrandedKey(
-  identities: readonly PubKey[],
-  view: CircleView,
-  system: SystemState,
-): boolean {
+type Holding = Pick<CircleView, "offers" | "recipients">;
+
+export function opensStrandedKey(identities: readonly PubKey[], view: Holding, system: SystemState): boolean {
   return strandedKeys(view, system).some((key) => hasWrapForAny(key, identities));
 }
 
 /** Only a holder sees what a key encloses. So this assumes that it encloses all earlier ones that its author's person has got. */
-function strandedKeys({ offers, recipients }: CircleView, system: SystemState): keys.Key[] {
+function strandedKeys({ offers, recipients }: Holding, system: SystemState): keys.Key[] {
   const sources = [...recipients];
   const stranded: keys.Key[] = [];
   for (const offer of offers) {

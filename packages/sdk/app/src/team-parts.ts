@@ -430,7 +430,7 @@ export class TeamParts implements TeamStores {
         "this device may only read: ask an admin for the role writer",
       );
     const { schemas, assertWritable } = this.#groupByTable.get(change.table)!.options;
-    assertWritable?.();
+    assertWritable?.(change);
     if (role === undefined || mayWriteRow(change, { role, people: [fromHex(id) as PubKey] })) return;
     const { name, rule } = schemas.find((schema) => schema.storedName === change.table)!;
     throw new LatticeError("permission-denied", forbiddenText({ ...change, table: storedName(name, rule) }));

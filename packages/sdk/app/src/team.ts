@@ -52,8 +52,8 @@ export interface AppSchema {
   /** The tables of each team, by name. See {@link table}. */
   readonly tables: Readonly<Record<string, TableDefinition>>;
   /**
-   * The tables of each {@link Circle}, by name. Only a circle's people can read their values. They cannot have files,
-   * rich texts or sets.
+   * The tables of each {@link Circle}, by name. Only a circle's people can read their values. Each needs the option
+   * `write`. They cannot have files, rich texts or sets.
    */
   readonly circleTables?: Readonly<Record<string, TableDefinition>> | undefined;
   /**

@@ -65,7 +65,7 @@ describe("a write rule", () => {
 
   it("is checked where it is defined", () => {
     expect(() => table({}, { write: "owner" as never })).toThrow(
-      'write must be "author" or "admins", not "owner"',
+      'write must be "writers" or "author" or "admins", not "owner"',
     );
     expect(() => table({}, { writes: "author" } as never)).toThrow('did you mean "write"?');
     expect(() => defineApp({ tables: { a: table({ b: richText() }, { write: "author" }) } })).toThrow(

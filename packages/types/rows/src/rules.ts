@@ -9,7 +9,7 @@
  *   table  plain name, U+001F, rule                       people see `posts@author`
  *   id     32 hex digits of a person's id, "-", plain id  only under the rule `author`
  */
-import { toHex } from "@lattice/model";
+import { toHex, type PubKey } from "@lattice/model";
 import type { Authority } from "@lattice/store";
 
 export const WRITE_RULES = ["author", "admins"] as const;
@@ -100,4 +100,20 @@ export function forbiddenText({ table, id }: { readonly table: string; readonly 
   return rule === "admins"
     ? `only admins may write the rows of "${name}": ask one`
     : `the row "${id}" of "${name}" is not yours, and only its author and admins may write it`;
+}
+
+/**
+ * Whether a person may give values to a circle's row. Under the rule `author`, admins may only delete and restore the
+ * rows of others. This is not part of the verdict, so only the writing device checks it.
+ */
+export function mayEditInCircle(
+  row: { readonly table: string; readonly id: string },
+  person: PubKey,
+): boolean {
+  return splitName(row.table).rule !== "author" || mayWriteRow(row, { role: "writer", people: [person] });
+}
+
+/** Says why `mayEditInCircle` is false. */
+export function notOwnText({ table, id }: { readonly table: string; readonly id: string }): string {
+  return `the row "${id}" of "${splitName(table).name}" is not yours, and in a circle only its author may change it`;
 }

@@ -26,6 +26,11 @@ export function checkCircleTables({ tables, circleTables }: AppTables): void {
     for (const { field, parent } of relations)
       if (!parent.startsWith(IN_CIRCLE))
         throw invalid(`${name}.${field}: a ref from a circle to the team cannot cascade; remove onDelete`);
+    // Without a rule, a private message would show under its author's name after anybody's edit.
+    if (definition.write === undefined)
+      throw invalid(
+        `${name}: a circle's table must say who may change a row: pass { write: "author" }, or { write: "writers" } to let everybody change all rows and to keep those that it has`,
+      );
   }
 
   for (const [name, definition] of Object.entries(tables))

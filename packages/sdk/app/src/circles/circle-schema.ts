@@ -6,6 +6,7 @@ import { nameInData } from "../schema/stored-as.ts";
 import {
   invalid,
   latticeKindOf,
+  ruleOf,
   storedTableName,
   TableSchema,
   type FieldSchema,
@@ -54,7 +55,7 @@ function openNameOf(
   definition: TableDefinition,
   address: CircleAddress | undefined,
 ): string {
-  const table = { name: nameInData(nameInApp, definition), rule: definition.write };
+  const table = { name: nameInData(nameInApp, definition), rule: ruleOf(definition) };
   if (address === undefined) return everyCircleTableName(table);
   const plain = Object.entries(definition.fields).filter(([, field]) => isPlain(field));
   return openTableName({

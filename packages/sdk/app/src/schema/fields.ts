@@ -21,16 +21,17 @@ export interface TableDefinition<Own extends Fields = Fields> {
   /** The fields, as they were passed to {@link table}. */
   readonly fields: Own;
   /** Who may write a row. See {@link TableOptions}. */
-  readonly write?: WriteRule | undefined;
+  readonly write?: TableOptions["write"];
 }
 
 /** The second argument of {@link table}. */
 export interface TableOptions {
   /**
-   * Who may write a row: its `author` and admins, or only `admins`. Default: every writer. All nodes enforce the rule.
+   * Who may write a row: all `writers`, its `author` and admins, or only `admins`. All nodes enforce the rule.
    * It is part of the name under which nodes store the table, so changing the rule starts an empty table.
+   * The default is `writers`. A circle's table has no default, and there admins cannot change an author's values.
    */
-  readonly write?: WriteRule | undefined;
+  readonly write?: WriteRule | "writers" | undefined;
 }
 
 /** The result of {@link setOf}. In a row, the field is a sorted array. */
@@ -87,7 +88,11 @@ export function table<const Own extends Fields>(
   options: TableOptions = {},
 ): TableDefinition<Own> {
   // A misspelled option must not leave the table open to every writer.
-  checkArguments("table", [fields as object, options], ["the fields: any?", { write: '"author"|"admins"?' }]);
+  checkArguments(
+    "table",
+    [fields as object, options],
+    ["the fields: any?", { write: '"writers"|"author"|"admins"?' }],
+  );
   return { "~lattice": "table", fields, ...options };
 }
 

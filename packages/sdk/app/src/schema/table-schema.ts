@@ -94,7 +94,7 @@ export class TableSchema {
       throw invalid(`${name} must be a table({ … })`);
 
     this.name = name;
-    this.rule = definition.write;
+    this.rule = ruleOf(definition);
     this.storedName = storedNameOf(name);
     const duplicate = Object.keys(tables).find(
       (other) => other !== name && storedNameOf(other) === this.storedName,
@@ -273,7 +273,12 @@ function cascades(definition: Field): boolean {
 }
 
 export function storedTableName(name: string, tables: Tables): string {
-  return storedName(nameInData(name, tables[name]), tables[name]?.write);
+  return storedName(nameInData(name, tables[name]), ruleOf(tables[name]));
+}
+
+/** Nodes know a table for all `writers` as one without a rule. */
+export function ruleOf(definition: TableDefinition | undefined): WriteRule | undefined {
+  return definition?.write === "writers" ? undefined : definition?.write;
 }
 
 function sameStoredName(one: string, other: string): LatticeError {

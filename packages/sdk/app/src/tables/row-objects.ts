@@ -108,8 +108,9 @@ export class RowObjects {
     const versions = new RowVersions(this.#schema, this.#services);
     this.#defineGetter("$author", ({ stored }) => {
       // Under the write rule `author`, the id of a row names the person that it belongs to. That person counts as the
-      // author, even if an admin has inserted the row.
-      const named = this.#schema.rule === "author" ? authorIn(stored.id) : undefined;
+      // author, even if an admin has inserted the row. In a circle, the node names the device that has written it.
+      const { rule, sealedFields } = this.#schema;
+      const named = rule === "author" && sealedFields === undefined ? authorIn(stored.id) : undefined;
       return people.authorOf(stored.message.author, named);
     });
     this.#defineGetter("$created", ({ stored }) => stored.message.createdMs);

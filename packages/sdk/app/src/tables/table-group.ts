@@ -15,8 +15,8 @@ export interface GroupOptions {
   readonly schemas: readonly TableSchema[];
   readonly client: Methods<RowsClient>;
   readonly closed: AbortSignal;
-  /** Throws if this device cannot write in these tables now. */
-  readonly assertWritable?: () => void;
+  /** Throws if this device cannot make a change in these tables now. */
+  readonly assertWritable?: (change: rowsV1.Change) => void;
   /** Goes into the data of each problem with these rows, so that an app can find them. */
   readonly origin?: { readonly circleId: string };
   /** How the group's rows are saved for the app's next start. Without this, they stay in memory. */

@@ -7,13 +7,16 @@ import { inMemory } from "../../src/memory.ts";
 export const clubTables = {
   tables: { events: table({ title: z.string() }) },
   circleTables: {
-    notes: table({
-      text: z.string(),
-      cost: z.number().default(0),
-      event: storedAs("about", ref("events").optional()),
-      rank: order(),
-    }),
-    replies: table({ note: ref("notes", { onDelete: "cascade" }), text: z.string() }),
+    notes: table(
+      {
+        text: z.string(),
+        cost: z.number().default(0),
+        event: storedAs("about", ref("events").optional()),
+        rank: order(),
+      },
+      { write: "writers" },
+    ),
+    replies: table({ note: ref("notes", { onDelete: "cascade" }), text: z.string() }, { write: "writers" }),
     messages: table({ text: z.string() }, { write: "author" }),
   },
 };

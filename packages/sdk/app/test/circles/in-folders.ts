@@ -14,7 +14,7 @@ export const PUBLIC = "zz public text";
 const schema = {
   tables: { events: table({ title: z.string() }) },
   circleTables: {
-    notes: table({ text: z.string() }),
+    notes: table({ text: z.string() }, { write: "writers" }),
     messages: table({ text: z.string() }, { write: "author" }),
   },
 };

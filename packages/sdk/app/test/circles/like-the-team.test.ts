@@ -9,6 +9,7 @@ import { watched } from "../tracker.ts";
 import { clubInMemory, texts } from "./club.ts";
 
 const text = z.string();
+const OPEN = { write: "writers" } as const;
 
 /** Ann and Ben run different versions of an app, and have a chat. */
 async function twoVersions(ofAnn: AppSchema["tables"], ofBen: AppSchema["tables"]) {
@@ -74,8 +75,8 @@ it("leaves the unwritten edits of a page that closes, and the next page writes t
 it("warns a developer of a renamed field, an unknown table and another write rule", async () => {
   const warnings = warningsInDevelopment();
   const { bens, settled } = await twoVersions(
-    { notes: table({ title: text.optional() }), posts: table({ text }, { write: "author" }) },
-    { notes: table({ text }), posts: table({ text }), polls: table({ text }) },
+    { notes: table({ title: text.optional() }, OPEN), posts: table({ text }, { write: "author" }) },
+    { notes: table({ text }, OPEN), posts: table({ text }, OPEN), polls: table({ text }, OPEN) },
   );
   for (const each of Object.values(bens)) await each.insert({ text: "secret" });
   await settled();
@@ -91,10 +92,10 @@ it("warns a developer of a renamed field, an unknown table and another write rul
 
 it("warns of values that were sealed before their field became a ref, and an equal write repairs them", async () => {
   const warnings = warningsInDevelopment();
-  const notes = table({ text });
+  const notes = table({ text }, OPEN);
   const { anns, bens, settled } = await twoVersions(
-    { notes, replies: table({ note: ref("notes", { onDelete: "cascade" }) }) },
-    { notes, replies: table({ note: text }) },
+    { notes, replies: table({ note: ref("notes", { onDelete: "cascade" }) }, OPEN) },
+    { notes, replies: table({ note: text }, OPEN) },
   );
   const note = await bens["notes"]!.insert({ text: "Agenda" });
   const id = await bens["replies"]!.insert({ note });
@@ -136,8 +137,8 @@ it("reports the orphans of a circle in the team's status", async () => {
 
 it("reports the invalid rows of a circle, and names it", async () => {
   const { ann, anns, bens, settled } = await twoVersions(
-    { notes: table({ text }) },
-    { notes: table({ text: z.number() }) },
+    { notes: table({ text }, OPEN) },
+    { notes: table({ text: z.number() }, OPEN) },
   );
   const status = await watched(ann.status);
   const ids = await bens["notes"]!.insert({ text: 1 });

@@ -30,6 +30,20 @@ it("gives two people a chat that only they can list and read", async () => {
   expect(await ann.circleWith(["ben", "cara"]).tables.messages.list()).toEqual([]);
 });
 
+it("lets an admin delete a message of a chat, but not put words into it", async () => {
+  const { ann, ben, settled } = await clubInMemory();
+  const id = await ben.circleWith(["ann"]).tables.messages.insert({ text: "I owe you 10" });
+  await settled();
+  const { messages } = ann.circleWith(["ben"]).tables;
+
+  const refusal = /of "messages" is not yours, and in a circle only its author/;
+  expect(() => messages.update(id, { text: "I owe you 1000" })).toThrow(refusal);
+  expect(() => messages.insert({ id: `${id}2`, text: "I owe you more" })).toThrow(refusal);
+  expect(await messages.list()).toMatchObject([{ text: "I owe you 10", $author: { name: "ben" } }]);
+  await messages.delete(id);
+  expect(await messages.list()).toEqual([]);
+});
+
 it("returns the same objects for the same people", async () => {
   const { ann, ben } = await clubInMemory();
   const person = await ben.me.ready();

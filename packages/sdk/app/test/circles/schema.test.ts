@@ -18,9 +18,10 @@ import { inMemory } from "../../src/memory.ts";
 import { club, clubInMemory } from "./club.ts";
 
 const text = z.string();
-const events = table({ text });
+const events = table({ text }, { write: "writers" });
 
 it.each<[string, Partial<AppSchema>, RegExp]>([
+  ["no write rule", { circleTables: { a: table({ text }) } }, /a: a circle's table must say who may change/],
   ["a file", { circleTables: { a: table({ b: file() }) } }, /a\.b: a circle cannot have files/],
   ["a rich text", { circleTables: { a: table({ b: richText() }) } }, /a\.b: a circle cannot have/],
   ["a set", { circleTables: { a: table({ b: setOf(text) }) } }, /a\.b: a circle cannot have/],
@@ -43,7 +44,7 @@ it.each<[string, Partial<AppSchema>, RegExp]>([
 });
 
 it("keeps a circle's table apart from the team's of the same name, also in an app without accounts", async () => {
-  const posts = table({ text, parent: ref("posts").optional() });
+  const posts = table({ text, parent: ref("posts").optional() }, { write: "writers" });
   await using team = await inMemory(defineApp({ tables: { posts }, circleTables: { posts } }), "ann", "ben");
   const [ann] = team.members;
   const inChat = ann.circleWith(["ben"]).tables.posts;

@@ -186,7 +186,11 @@ it("moves rows, and says who holds them", async () => {
 });
 
 it("reports the rows of another version of the app that fail the schema", async () => {
-  const newer = defineApp({ tables: {}, circleTables: { notes: table({ text: z.number() }) }, account: {} });
+  const newer = defineApp({
+    tables: {},
+    circleTables: { notes: table({ text: z.number() }, { write: "writers" }) },
+    account: {},
+  });
   await using team = await inMemory(club, "ann", { name: "ben", app: newer });
   const [ann, ben] = team.members;
   const id = await ben.circleWith(["ann"]).tables.notes.insert({ text: 7 });

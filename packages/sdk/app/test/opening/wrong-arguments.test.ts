@@ -7,7 +7,7 @@ import { uncheckedCalls } from "../../../../../test/harness/unchecked-calls.ts";
 import { defineApp, table } from "../../src/index.ts";
 import { inMemory } from "../../src/memory.ts";
 
-const tasks = table({ title: z.string() });
+const tasks = table({ title: z.string() }, { write: "writers" });
 const app = defineApp({ tables: { tasks }, circleTables: { tasks }, account: {} });
 const listen = [{ host: "127.0.0.1" }];
 

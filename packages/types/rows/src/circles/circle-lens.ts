@@ -5,10 +5,11 @@
  * opens, and it has no file, set or rich text. So an outsider can delete, restore or spoil a row, but not forge one.
  */
 import type { Head, Register } from "@lattice/kvstore/internal";
-import { utf8 } from "@lattice/model";
+import { compareBytes, toHex, utf8 } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { Circle, ValuePlace } from "@lattice/store/internal/circles";
 import type { CellWrite, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
+import { authorIn, shortAuthor, splitName } from "../rules.ts";
 import { contentOf, REMOVED } from "../state/content.ts";
 import { FIELD, NO_ELEMENT, SEEN_FIELD, type RowName } from "../state/keys.ts";
 import { withoutLenses, type Lens, type RowReader, type WrittenRow } from "../state/lens.ts";
@@ -58,6 +59,20 @@ export class CircleLens implements Lens {
   hides(row: WrittenRow): boolean {
     if (!this.circle.isInside() || !this.#counts(row.origin.author) || row.isCropped) return true;
     return row.sets.keys().some((field) => field !== SEEN_FIELD) || textFieldsOf(this.#read, row).length > 0;
+  }
+
+  /**
+   * Nodes accept an admin's edit of any row, and must keep doing so to agree with earlier releases. So under the rule
+   * `author`, a row shows as that admin's while it has their edit.
+   */
+  authorOf({ table, id, origin, fields }: WrittenRow): Uint8Array {
+    if (splitName(table).rule !== "author") return origin.author;
+    const heads = Array.from(fields.values(), ({ register }) => register.shown);
+    // A removal from before the insertion concerns an earlier row of this id.
+    const edits = heads.filter((head) => head.value !== undefined || compareBytes(head.id, origin.id) > 0);
+    const isByOther = ({ author }: Head): boolean =>
+      shortAuthor(toHex(this.circle.personOf(author))) !== authorIn(id);
+    return (edits.find(isByOther) ?? origin).author;
   }
 
   needsRewrite(row: RowName, field: string): boolean {

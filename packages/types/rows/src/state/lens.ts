@@ -24,6 +24,8 @@ export interface Lens {
   openWrite(write: RowWrite, author: Uint8Array): RowWrite | undefined;
   /** Whether a row is hidden although its values open. */
   hides(row: WrittenRow): boolean;
+  /** The device that a row shows as its author. */
+  authorOf(row: WrittenRow): Uint8Array;
   /** Whether a stored value is sealed although its field is plain now, or the reverse. Even an equal value replaces it. */
   needsRewrite(row: RowName, field: string): boolean;
 }
@@ -32,6 +34,7 @@ export interface WrittenRow extends RowName {
   readonly origin: Head;
   readonly generation: number;
   readonly isCropped: boolean;
+  readonly fields: ReadonlyMap<string, { readonly register: Register }>;
   readonly sets: ReadonlyMap<string, unknown>;
 }
 

@@ -13,6 +13,7 @@ import { CONFLICTS_BYTES_MAX, ENTRY_WEIGHT, TIP_COUNT_MAX } from "../limits.ts";
 import { readCells } from "./cells.ts";
 import { contentFields, contentOf, fileOf, isFile, REMOVED } from "./content.ts";
 import { cellKey, EXISTENCE, SEEN_FIELD, type RowName } from "./keys.ts";
+import type { RowReader } from "./lens.ts";
 import { timeOf, versionsOf, type StoredRow } from "./stored-row.ts";
 
 export interface Sized<Message> {
@@ -30,7 +31,7 @@ const OVERHEAD_BYTES = 256;
 const VERSION_OVERHEAD_BYTES = 2 * ENTRY_WEIGHT;
 
 /** Requires a row that was written. It may be deleted. */
-export function rowMessage(read: StateReader, row: StoredRow): Sized<Row> {
+export function rowMessage(read: RowReader, row: StoredRow): Sized<Row> {
   // Values are stored as JSON, so for speed the object is joined from texts such as `"title":"Crash"`,
   // and never parsed.
   const jsonMembers: string[] = [];
@@ -75,7 +76,7 @@ export function rowMessage(read: StateReader, row: StoredRow): Sized<Row> {
       fields: `{${jsonMembers.join()}}`,
       files,
       // `origin` is the write that has inserted the row.
-      author: origin.author,
+      author: read.lensOf?.(row.table)?.authorOf(row) ?? origin.author,
       createdMs,
       updatedMs,
       writes: [...writeById.values()],

@@ -10,7 +10,7 @@ import type { CommandContext } from "@lattice/store";
 import type { CellWrite, FileField, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { WRITE_BYTES_MAX } from "../limits.ts";
 import { isCircleTable, notForCirclesError } from "../names.ts";
-import { forbiddenText, hasRule, mayWriteRow } from "../rules.ts";
+import { forbiddenText, hasRule, mayEditInCircle, mayWriteRow, notOwnText } from "../rules.ts";
 import { NO_ELEMENT, SEEN_FIELD } from "../state/keys.ts";
 import type { RowReader } from "../state/lens.ts";
 import { byteCount } from "../utf8.ts";
@@ -88,7 +88,10 @@ export function assertAllowed(context: Context, row: RowWrite, advice = ""): voi
   const { read, role, author, person = author } = context;
   // Without a lens, nothing would seal the values.
   if (isCircleTable(row.table) && !read.lensOf?.(row.table) && writesValues(row)) throw notForCirclesError();
-  if (role !== "reader" && !mayWriteRow(row, { role, people: [person] }))
+  if (role === "reader") return;
+  if (isCircleTable(row.table) && writesValues(row) && !mayEditInCircle(row, person))
+    throw new LatticeError("permission-denied", notOwnText(row) + advice);
+  if (!mayWriteRow(row, { role, people: [person] }))
     throw new LatticeError("permission-denied", forbiddenText(row) + advice);
 }
 
