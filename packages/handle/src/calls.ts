@@ -106,7 +106,7 @@ export interface Handlers {
     request: { store: string; isErasure: boolean; force: boolean } & Pick<PruneOptions, "from" | "replace">,
     signal: AbortSignal,
   ): Promise<{ warnings: readonly string[] } | undefined>;
-  leave(store: string, signal: AbortSignal): Promise<unknown>;
+  leave(request: { store: string; force: boolean }, signal: AbortSignal): Promise<unknown>;
   forget(request: { store: string; force: boolean }): Promise<void>;
 
   /** Like `createTeam` and `join`, for all devices of the account. */

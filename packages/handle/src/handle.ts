@@ -356,7 +356,7 @@ export class Handle<Client> implements StoreHandle<Client> {
   async leave(options: LeaveOptions = {}): Promise<void> {
     const { person, phrase, force = false, signal } = options;
     if (person === true) await this.#write("leaveAsPerson", { store: this.id, phrase, force }, signal);
-    else await this.#read("leave", this.id, signal);
+    else await this.#read("leave", { store: this.id, force }, signal);
     this.#share.noteStoreGivenUp();
   }
 

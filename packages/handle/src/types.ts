@@ -212,7 +212,7 @@ export interface InviteInfo {
 export interface LeaveOptions extends PhraseOptions {
   /** Takes the person's other devices and its phrase out too. That needs `phrase`, unless this is the oldest device of a person without one. */
   readonly person?: boolean | undefined;
-  /** With `person`: does not fetch what only the other devices hold. */
+  /** Leaves even if nobody else can open some rows of a circle. With `person`, it does not fetch what only the other devices hold. */
   readonly force?: boolean | undefined;
 }
 

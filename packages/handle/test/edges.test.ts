@@ -30,7 +30,7 @@ const NAMED: Record<string, (request: any) => [string, unknown]> = {
   ),
   revoke: (request) => ["remove", request],
   revokeDevice: (request) => ["removeDevice", request],
-  leave: ({ store }) => ["leave", store],
+  leave: (request) => ["leave", request],
   link: ({ store }) => ["link", store],
   listInvites: (request) => ["invites", request],
   uninvite: ({ store, invite }) => ["uninvite", { store, id: invite }],

@@ -37,7 +37,7 @@ export const KEEP_FLAG: Flag = {
 
 export const FORCE_FLAG: Flag = {
   name: "force",
-  help: "do not fetch the files and child stores that only the member holds",
+  help: "do not fetch the files and child stores that only the member holds, and give up rows that only they can open",
 };
 
 export const roleCommands: readonly Command[] = [

@@ -32,8 +32,8 @@ async function teamOf(context: Context, args: CommandArguments): Promise<Team> {
 
 async function leaveWithDevice(context: Context, args: CommandArguments, team: Team): Promise<void> {
   const { output, signal } = context;
-  if (wantsPhrase(args) || args.has("without-phrase") || args.has("force"))
-    throw new UsageError("--this-device needs neither a phrase nor --force: leave those flags out");
+  if (wantsPhrase(args) || args.has("without-phrase"))
+    throw new UsageError("--this-device needs no phrase: leave that flag out");
   const client = await context.client();
   const store = await client.store.resolve({ store: team.word }, { signal });
   // The node refuses a child store, and a second call only repeats the first.
@@ -43,7 +43,7 @@ async function leaveWithDevice(context: Context, args: CommandArguments, team: T
       `only this device leaves ${team.label}, and comes back only with your phrase or through an admin`,
     );
   context.progress("telling the other members");
-  const left = await client.store.leave({ store: storeKey(store) }, { signal });
+  const left = await client.store.leave({ store: storeKey(store), force: args.has("force") }, { signal });
   const warnings = left.status === "leaving" ? [left.statusText] : [];
   output.show("PartingReply", { warnings }, () => [oneLine(left.statusText)]);
 }

@@ -4,24 +4,33 @@ import { CheckField } from "../inputs/check-field.tsx";
 import { TextField } from "../inputs/text-field.tsx";
 import { Notice } from "../parts/notice.tsx";
 import { shownText } from "../text/shown-text.ts";
+import type { Force } from "./use-force.ts";
 
 interface AtRiskProps {
   readonly texts: readonly string[];
-  readonly force: boolean;
-  readonly onForce: (force: boolean) => void;
+  readonly force: Force;
 }
 
-export function AtRisk({ texts, force, onForce }: AtRiskProps): ReactNode {
-  if (texts.length === 0) return null;
+export function AtRisk({ texts, force }: AtRiskProps): ReactNode {
+  if (texts.length === 0) return <ForceField force={force} />;
   return (
     <>
       <Notice kind="warning">
         Only this member may hold {shownText(texts.join(", "))}. This device fetches that first.
       </Notice>
-      <CheckField isChecked={force} onChange={onForce}>
+      <CheckField isChecked={force.isOn} onChange={force.set}>
         Remove at once, even if the team loses that
       </CheckField>
     </>
+  );
+}
+
+export function ForceField({ force }: { readonly force: Force }): ReactNode {
+  if (!force.isAdvised) return null;
+  return (
+    <CheckField isChecked={force.isOn} onChange={force.set}>
+      Continue even if the team loses data
+    </CheckField>
   );
 }
 

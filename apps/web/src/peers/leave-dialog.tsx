@@ -5,6 +5,8 @@ import { reloadStores, useIsOnlyOwner } from "../data/queries.ts";
 import { ConfirmDialog } from "../parts/confirm-dialog.tsx";
 import { Notice } from "../parts/notice.tsx";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
+import { ForceField } from "./cut-fields.tsx";
+import { useForce } from "./use-force.ts";
 
 export interface LeaveDialogProps {
   readonly id: string;
@@ -15,13 +17,16 @@ export interface LeaveDialogProps {
 export function LeaveDialog({ id, title, onClose }: LeaveDialogProps): ReactNode {
   const noun = useOpenNoun();
   const isNeeded = useIsOnlyOwner(id);
+  const force = useForce();
   return (
     <ConfirmDialog
       title={`Leave ${title}`}
       verb="Leave"
       isDangerous
       isReady={!isNeeded}
-      onConfirm={() => lattice.store.leave({ store: id }).then(reloadStores)}
+      onConfirm={() =>
+        lattice.store.leave({ store: id, force: force.isOn }).then(reloadStores, force.noteRefusal)
+      }
       onClose={onClose}
     >
       <p>
@@ -34,6 +39,7 @@ export function LeaveDialog({ id, title, onClose }: LeaveDialogProps): ReactNode
           Settings.
         </Notice>
       ) : null}
+      <ForceField force={force} />
     </ConfirmDialog>
   );
 }

@@ -10,6 +10,7 @@ import { SelectField } from "../inputs/select-field.tsx";
 import { toastDone } from "../parts/toast.ts";
 import type { Person } from "../people/people.ts";
 import { usePreview } from "../people/use-preview.tsx";
+import { useForce } from "./use-force.ts";
 import { useStoreAccess } from "../stores/store-access.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
 import { shownText } from "../text/shown-text.ts";
@@ -37,7 +38,7 @@ export function RoleDialog({ id, peer: opened, person, isRevocation, onClose }: 
   const role = chosen ?? peer.role;
   const [since, setSince] = useState<string>();
   const [keepAdmitted, setKeepAdmitted] = useState(false);
-  const [force, setForce] = useState(false);
+  const force = useForce();
   const isLower = !isAtLeast(role, peer.role);
   const hasCut = isLower && !peer.self;
   const sinceMs = hasCut ? sinceMsOf(since) : 0;
@@ -53,7 +54,7 @@ export function RoleDialog({ id, peer: opened, person, isRevocation, onClose }: 
       phrase,
     };
     return isRevocation
-      ? lattice.store.revoke({ ...request, force })
+      ? lattice.store.revoke({ ...request, force: force.isOn })
       : lattice.store.setRole({ ...request, role });
   };
   // Any change of a person can need the phrase, and concerns several devices.
@@ -68,7 +69,7 @@ export function RoleDialog({ id, peer: opened, person, isRevocation, onClose }: 
   const name = memberName(person);
   const whose = peer.self && peer.person === undefined ? "this device" : name;
   const confirm = async (): Promise<void> => {
-    const done = await send(false, phrase);
+    const done = await (isRevocation ? send(false, phrase).catch(force.noteRefusal) : send(false, phrase));
     await reloadStores();
     toastDone(isRevocation ? `Removed ${name}.` : `Changed the role of ${name} to ${role}.`, done);
   };
@@ -108,7 +109,7 @@ export function RoleDialog({ id, peer: opened, person, isRevocation, onClose }: 
       {hasCut && reply !== undefined ? (
         <>
           <CutPreview reply={reply} keepAdmitted={keepAdmitted} onKeepAdmitted={setKeepAdmitted} />
-          <AtRisk texts={reply.atRisk} force={force} onForce={setForce} />
+          <AtRisk texts={reply.atRisk} force={force} />
         </>
       ) : null}
     </ConfirmDialog>

@@ -12,6 +12,7 @@ import { UserText } from "../parts/user-text.tsx";
 import { AtRisk, SinceField, sinceMsOf } from "../peers/cut-fields.tsx";
 import { CutPreview, Warnings } from "../peers/cut-preview.tsx";
 import { memberName } from "../peers/member-name.ts";
+import { useForce } from "../peers/use-force.ts";
 import { useOpenNoun } from "../stores/use-open-noun.ts";
 import type { Person } from "./people.ts";
 import { usePreview } from "./use-preview.tsx";
@@ -29,7 +30,7 @@ export function RemoveDeviceDialog({ id, peer, person, onClose }: RemoveDeviceDi
   const [since, setSince] = useState<string>();
   const [keep, setKeep] = useState<readonly string[]>([]);
   const [keepAdmitted, setKeepAdmitted] = useState(false);
-  const [force, setForce] = useState(false);
+  const force = useForce();
   const sinceMs = sinceMsOf(since);
   const send = (dryRun: boolean, phrase: string | undefined): Promise<daemon.RoleReply> =>
     lattice.store.revokeDevice({
@@ -40,7 +41,7 @@ export function RemoveDeviceDialog({ id, peer, person, onClose }: RemoveDeviceDi
       keepAdmitted,
       // The dialog shows who would go, so its button confirms that.
       evictAdmitted: dryRun || reply?.admitted.some(({ cut }) => cut) === true,
-      force,
+      force: force.isOn,
       dryRun,
       phrase,
     });
@@ -62,7 +63,7 @@ export function RemoveDeviceDialog({ id, peer, person, onClose }: RemoveDeviceDi
   const isInAccount = useAccount().data?.devices.some((each) => toHex(each.peer) === device);
   const name = memberName(peer);
   const confirm = async (): Promise<void> => {
-    const done = await send(false, phrase);
+    const done = await send(false, phrase).catch(force.noteRefusal);
     await reloadStores();
     toastDone(`Removed ${name}.`, done);
   };
@@ -91,7 +92,7 @@ export function RemoveDeviceDialog({ id, peer, person, onClose }: RemoveDeviceDi
           <AddedDevices devices={added} keep={keep} onKeep={setKeep} />
           <Warnings reply={reply} />
           <CutPreview reply={reply} keepAdmitted={keepAdmitted} onKeepAdmitted={setKeepAdmitted} />
-          <AtRisk texts={reply.atRisk} force={force} onForce={setForce} />
+          <AtRisk texts={reply.atRisk} force={force} />
         </>
       )}
     </ConfirmDialog>

@@ -17,6 +17,7 @@ export const circles: Operations<"circles"> = {
   setCirclePerson: {
     kind: "changes-members",
     defaults: { store: "", name: "", person: "", isIn: false },
+    optional: { force: false },
     async run(node, { store, person, ...change }, { signal }) {
       const calls = await callsOf(node);
       const root = node.rootOf(node.open(store));

@@ -1,7 +1,13 @@
 /** The operations that change the roles of people and their devices. */
 import { parseRole, type Store } from "@lattice/kernel";
 import { advice, equalBytes, LatticeError, reason, toHex } from "@lattice/model";
-import { loadRoleChanges, type NodeCore, type RoleChanges, type RoleRequest } from "@lattice/node";
+import {
+  hasCircles,
+  loadRoleChanges,
+  type NodeCore,
+  type RoleChanges,
+  type RoleRequest,
+} from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import {
   findDevice,
@@ -131,7 +137,10 @@ export const members: Operations<"members"> = {
   leave: {
     kind: "write",
     defaults: { store: "" },
+    optional: { force: false },
     async run(node, request, { signal }) {
+      if (request.force !== true && hasCircles(node.open(request.store)))
+        await (await rolesOf(node, signal)).assertMayLeave(node.open(request.store), signal);
       const store = node.open(request.store);
       await node.departures.leave(store, { signal });
       return toStore(node, node.entryOf(store));
@@ -148,7 +157,8 @@ export const members: Operations<"members"> = {
       const hasRemovedKeys =
         store.parent === undefined && (await roles.removeOwnKeys(store, { ...request, signal }));
       try {
-        return await members.leave.run(node, request, { signal });
+        // `removeOwnKeys` has checked the circles for this device too.
+        return await members.leave.run(node, { store: request.store, force: true }, { signal });
       } catch (cause) {
         const { stayedWithoutOwnKeys } = await loadRoleChanges();
         throw hasRemovedKeys ? stayedWithoutOwnKeys(cause) : cause;

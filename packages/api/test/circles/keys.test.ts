@@ -1,4 +1,5 @@
 /** How the keys of circles reach new devices and phrases, and that no device gives up the last copy of one. */
+import { toHex } from "@lattice/model";
 import { describe, expect, it, vi } from "vitest";
 import type { Device } from "../../../../test/harness/nodes/device.ts";
 import { allOf } from "../../../../test/harness/nodes/steps.ts";
@@ -305,4 +306,33 @@ it("keeps the key of a named circle through a join, but not through an outsider'
   expect(await keyCountAfterWrite()).toBe(1);
   await club.ann.client.store.revoke({ store, member: "ben" });
   expect(await keyCountAfterWrite()).toBe(2);
+});
+
+it("refuses to delete the account of the only holder, and to take a chat from a person who lacks its key", async () => {
+  const club = await Club.create();
+  const ben = await club.admit("ben");
+  const cara = await club.admit("cara", { hasAccount: false });
+  await club.say(ben, listOf(ben, cara));
+  await ben.stop();
+  const { token } = await cara.client.store.addDevice({ store });
+  await cara.stop();
+  const phone = await club.start("phone");
+  await allOf(phone.client.node.join({ token }));
+  await club.settle();
+  const { store: admin } = club.ann.client;
+  await admin.revokeDevice({ store, device: toHex(cara.self), keep: [toHex(phone.self)] });
+  await expect(admin.revoke({ store, member: "ben" })).rejects.toThrow(
+    "only ben can open some rows of a private chat",
+  );
+
+  await ben.start();
+  await club.choose(club.ann, "+ben");
+  await club.say(ben, BOARD);
+  await expect(ben.client.node.deleteAccount({ phrase: club.phrases.get(ben)! })).rejects.toThrow(
+    /^only ben can open some rows of the circle "board"/,
+  );
+  // Nobody who stays could read the chat.
+  await admin.revoke({ store, member: toHex(phone.self) });
+  await club.choose(club.ann, "+ann");
+  await admin.revoke({ store, member: "ben" });
 });

@@ -9,7 +9,7 @@ import {
   withOutcome,
   type Reason,
 } from "@lattice/model";
-import { risksText, type Entry, type NodeCore } from "@lattice/node";
+import { hasCircles, loadRoleChanges, risksText, type Entry, type NodeCore } from "@lattice/node";
 import type { Host } from "./host.ts";
 
 const FORCE = advice("force", "pass { force: true }");
@@ -79,6 +79,13 @@ async function assertMaySignOut(
   for (const root of teams) assertTeamOutlastsDevice(host, root);
   const isOnlyTeam = named === undefined && teams.length + node.soleKeys.forgotten().length === 1;
   if (!isOnlyTeam) assertOtherKeys(host, teams, named);
+  for (const root of teams) await assertCirclesOutlastDevice(node, root, signal);
+}
+
+async function assertCirclesOutlastDevice(node: NodeCore, root: Entry, signal: AbortSignal): Promise<void> {
+  if (root.store === undefined || !hasCircles(root.store) || node.lifecycle.isDestroyed(root)) return;
+  const { RoleChanges } = await loadRoleChanges();
+  await node.service(RoleChanges).assertCirclesOutlastDevice(root.store, signal);
 }
 
 function rootsOf(node: NodeCore): Entry[] {

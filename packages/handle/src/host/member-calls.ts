@@ -49,7 +49,7 @@ export function memberHandlers(host: Host, operate: Operate) {
     handOver: async (request) => void (await noting("handOver", request)),
     keepWrites: async (request) =>
       (await noting("keepWrites", request)).stores.reduce((sum, { keptCount }) => sum + keptCount, 0),
-    leave: (store, signal) => operate("leave", { store }, signal),
+    leave: (request, signal) => operate("leave", request, signal),
     leaveAsPerson: async (request, signal) => void (await operate("leaveAsPerson", request, signal)),
     newPhrase: async () => (await operate("newPhrase", {})).phrase,
     setPhrase: async (request) => (await noting("replacePhrase", request)).warnings.map(({ text }) => text),

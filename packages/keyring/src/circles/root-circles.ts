@@ -78,10 +78,10 @@ export class RootCircles implements Circles {
     return circle?.view.exists === true ? circle : undefined;
   }
 
-  /** The named circles, and the lists of this device's person, in the order of their first notes. */
-  visible(): SealedCircle[] {
+  /** The named circles, and the lists of a key's person, in the order of their first notes. */
+  visible(key: PubKey = this.#host.self): SealedCircle[] {
     const { source, circles } = this.#read();
-    const person = source.system.personOf(this.#host.self);
+    const person = source.system.personOf(key);
     const isVisible = (address: CircleAddress): boolean =>
       "name" in address || address.people.some((each) => equalBytes(each, person));
     const addresses = circles.values().map(({ address }) => address);

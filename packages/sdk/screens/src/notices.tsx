@@ -44,8 +44,9 @@ export function TeamNotices() {
       <ActionForm
         button={texts.removeMember(data.member)}
         look="danger"
-        action={({ phrase }) => team.remove(key, { phrase })}
-        dryRun={({ phrase }) => team.remove(key, { phrase, dryRun: true })}
+        canForce
+        action={({ phrase, force }) => team.remove(key, { phrase, force: force === "on" })}
+        dryRun={({ phrase, force }) => team.remove(key, { phrase, force: force === "on", dryRun: true })}
       />
     );
   }

@@ -76,7 +76,10 @@ export const teamCommands: readonly Command[] = [
       },
       ...phraseFlags("act with your recovery phrase, which outranks your devices"),
       WITHOUT_PHRASE_FLAG,
-      { name: "force", help: "do not fetch what only your other devices hold" },
+      {
+        name: "force",
+        help: "do not fetch what only your other devices hold, and give up rows that only you can open",
+      },
     ],
     run: async (context, args) => (await import("../../teams/leave-team.ts")).leaveTeam(context, args),
   },

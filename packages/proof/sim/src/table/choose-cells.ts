@@ -42,6 +42,8 @@ const OF_CIRCLES: readonly string[] = [
   "removeFromCircle,owner,only,up,right,app",
   "removeFromCircle,owner,only,restored,right,command",
   "removeFromCircle,removed,only,none,right,command",
+  "removeOnlyHolder,owner,only,up,right,app",
+  "removeOnlyHolder,owner,only,none,right,command",
   "writeInCircle,readmitted,only,up,passkey,app",
   "writeInCircle,renewed,behind,up,right,command",
   "writeInCircle,reader,only,down,right,app",

@@ -58,7 +58,8 @@ export async function setOnBoard(scene: Scene, human: Human, { isIn }: { isIn: b
       device,
       what: "setCirclePerson",
       remedies: remediesForErrors(scene),
-      attempt: (edge) => edge.circles.setPerson(club.id, { name: BOARD, member: human.name, isIn }),
+      attempt: (edge, { force }) =>
+        edge.circles.setPerson(club.id, { name: BOARD, member: human.name, isIn, force }),
     }),
   );
   boardOf(scene).people[isIn ? "add" : "delete"](human);

@@ -1,12 +1,13 @@
 /** Builds the `Circle` object that an app gets. `circle-types.ts` documents each of its members. */
 import type { Problem } from "@lattice/handle";
-import { checkCalls, LatticeError, type CallRules } from "@lattice/model";
+import { checkCalls, fromHex, LatticeError, type CallRules, type PubKey } from "@lattice/model";
+import { mayEditInCircle, notOwnText, rowsV1, storedName } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import { liveActivity } from "../activity/live-activity.ts";
 import { notify } from "../notices/notify.ts";
 import type { Person } from "../people/people.ts";
 import { derived } from "../reading/derived.ts";
-import { invalid } from "../schema/table-schema.ts";
+import { invalid, type TableSchema } from "../schema/table-schema.ts";
 import type { TableGroup } from "../tables/table-group.ts";
 import { tablesOf } from "../tables/tables-of.ts";
 import type { TeamOptions } from "../team-options.ts";
@@ -51,7 +52,8 @@ export function circleOf(standing: CircleStanding, host: CircleHost): Circle {
     people: liveOf(derived([list], () => standing.people)),
     access: liveOf(stayingReady(derived([accessSource, parts.status], () => standing.access))),
     add: (person, { signal } = {}) => setPerson(standing, host, { person, isIn: true, signal }),
-    remove: (person, { signal } = {}) => setPerson(standing, host, { person, isIn: false, signal }),
+    remove: (person, { force, signal } = {}) =>
+      setPerson(standing, host, { person, isIn: false, force, signal }),
     clear: ({ signal } = {}) => clear(standing, host, signal),
     async notify(text, given = {}) {
       const chosen = given.to && idsOfPeople(given.to, parts.members);
@@ -75,7 +77,7 @@ export function circleOf(standing: CircleStanding, host: CircleHost): Circle {
 const CIRCLE_RULES: CallRules<Circle> = {
   rejecting: {
     add: ["the person: string|object", { signal: "signal?" }],
-    remove: ["the person: string|object", { signal: "signal?" }],
+    remove: ["the person: string|object", { force: "boolean?", signal: "signal?" }],
     clear: [{ signal: "signal?" }],
     notify: [{ title: "string", body: "string?", url: "string?", tag: "string?" }, { to: "array?" }],
   },
@@ -85,12 +87,16 @@ const CIRCLE_RULES: CallRules<Circle> = {
 /** The group has no `previews`, so its rows stay in memory. */
 function newGroup(standing: CircleStanding, { app, parts }: CircleHost): TableGroup {
   const { closed } = parts;
+  const schemas = circleSchemasOf(app, standing.address);
   const group = parts.addGroup({
-    schemas: circleSchemasOf(app, standing.address),
+    schemas,
     client: parts.tablesStore.client,
     // Node warns if one signal has many listeners.
     closed: AbortSignal.any([closed]),
-    assertWritable: () => standing.assertInside(),
+    assertWritable(change) {
+      standing.assertInside();
+      assertMayEdit(change, schemas, parts.people.me());
+    },
     origin: { circleId: standing.id },
   });
   // The team's status warns of orphans. The stream ends with the team, and exists only if a ref cascades.
@@ -99,16 +105,30 @@ function newGroup(standing: CircleStanding, { app, parts }: CircleHost): TableGr
   return group;
 }
 
+/** The node refuses this too, but the app would show the edit until then. */
+function assertMayEdit(
+  { kind, table, id }: rowsV1.Change,
+  schemas: readonly TableSchema[],
+  me: Person,
+): void {
+  if (kind === rowsV1.Change_Kind.DELETE || kind === rowsV1.Change_Kind.RESTORE) return;
+  const { name, rule } = schemas.find((schema) => schema.storedName === table)!;
+  const row = { table: storedName(name, rule), id };
+  if (!mayEditInCircle(row, fromHex(me.id) as PubKey))
+    throw new LatticeError("permission-denied", notOwnText(row));
+}
+
 interface PersonChange {
   readonly person: Person | string;
   readonly isIn: boolean;
+  readonly force?: boolean | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
 async function setPerson(
   { name }: CircleStanding,
   { parts }: CircleHost,
-  { person, isIn, signal }: PersonChange,
+  { person, ...change }: PersonChange,
 ): Promise<Problem[]> {
   if (name === undefined)
     throw invalid(
@@ -118,7 +138,7 @@ async function setPerson(
   const word = typeof person === "string" ? person : idOfPerson(person, parts.members);
   // An admin who removes themselves must not overtake their own last writes.
   await parts.writer.flush();
-  const { warnings } = await parts.store.operations.setCirclePerson({ name, person: word, isIn, signal });
+  const { warnings } = await parts.store.operations.setCirclePerson({ name, person: word, ...change });
   await parts.catchUp();
   return warnings;
 }

@@ -77,9 +77,12 @@ export interface Circle<Own extends Tables = any> {
   readonly add: (person: Person | string, options?: SignalOptions) => Promise<Problem[]>;
   /**
    * For admins: removes a person from a named circle. That person cannot read what is written afterwards.
-   * Resolves with warnings, such as that nobody who is left can open some rows.
+   * Rejects with `circle-stranded` if nobody who is left can open some rows. With `force`, that is a warning.
    */
-  readonly remove: (person: Person | string, options?: SignalOptions) => Promise<Problem[]>;
+  readonly remove: (
+    person: Person | string,
+    options?: SignalOptions & { readonly force?: boolean | undefined },
+  ) => Promise<Problem[]>;
   /** For admins, also outside a named circle: deletes all its rows. `team.undo` does not take that back. */
   readonly clear: (options?: SignalOptions) => Promise<void>;
   /**

@@ -4,7 +4,7 @@ import { equalBytes, toHex } from "@lattice/model";
 import { expect, it, onTestFinished } from "vitest";
 import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
 import { logOf } from "../../../../../test/harness/stores/team.ts";
-import { defineApp, type Circle, type CircleAccess, type Problem } from "../../src/index.ts";
+import { defineApp, problemOf, type Circle, type CircleAccess, type Problem } from "../../src/index.ts";
 import { MESH_OPTIONS } from "../mesh-app.ts";
 import { watched } from "../tracker.ts";
 import { clubTables, texts } from "./club.ts";
@@ -114,7 +114,9 @@ it("says that an admin must add the holder again, and then that the rows are los
   takeBenOffline();
   const board = ann.circle("board");
   await board.add("ann");
-  expect(await board.remove("ben")).toMatchObject([{ text: expect.stringMatching(/add ben again/) }]);
+  expect(await board.remove("ben", { force: true })).toMatchObject([
+    { text: expect.stringMatching(/add ben again/) },
+  ]);
   expect((await accessWhen(board, /an admin must add ben/)).state).toBe("waiting");
 
   await ann.remove("ben", { force: true });
@@ -145,7 +147,9 @@ it("warns of the removal of the only holder, until the advice is followed", asyn
   expect(strandedIn(await ann.setRole("ben", "reader", { dryRun: true }))).toEqual([]);
   await ann.circle("board").add("ann");
   expect(await warnings()).toMatchObject([warning]);
-  expect(strandedIn(await ann.circle("board").remove("ben"))).toMatchObject([{ data: warning.data }]);
+  expect(strandedIn(await ann.circle("board").remove("ben", { force: true }))).toMatchObject([
+    { data: warning.data },
+  ]);
   expect(await warnings()).toMatchObject([warning]);
 
   await ann.circle("board").add("ben");
@@ -153,7 +157,38 @@ it("warns of the removal of the only holder, until the advice is followed", asyn
   const notes = await watched(ann.circle("board").tables.notes.query());
   await mesh.until(() => notes.now().length === 1);
   expect(await warnings()).toEqual([]);
+  expect(await ann.circle("board").remove("ben")).toEqual([]);
+  await ann.remove("ben");
 });
+
+it.each([true, false])(
+  "refuses each call that takes the only holder out, who has a phrase: %s",
+  async (hasPhrase) => {
+    const { mesh, ann, ben, phrase } = await benHasWritten({ hasPhrase });
+    const given = hasPhrase ? { phrase } : {};
+    const ofPerson = [
+      () => ann.remove("ben"),
+      () => ann.circle("board").remove("ben"),
+      () => ben.leave(given),
+      () => ben.store.leave({ person: true, ...given }),
+    ];
+    const ofDevice = [
+      () => ann.removeDevice(toHex(mesh.device("ben").self)),
+      () => ben.store.leave(),
+      () => ben.signOut(),
+    ];
+    for (const call of hasPhrase ? ofPerson : [...ofPerson, ...ofDevice])
+      expect(await call().then(() => undefined, problemOf)).toMatchObject({
+        code: "circle-stranded",
+        data: { team: "club", member: "ben", circle: "board" },
+        advice: [{ kind: "force" }],
+      });
+
+    await ann.circle("board").add("ann");
+    const notes = await watched(ann.circle("board").tables.notes.query());
+    await mesh.until(() => notes.now().length === 1);
+  },
+);
 
 it.each([true, false])(
   "warns of the last device with a key unless a phrase has it: %s",
@@ -182,8 +217,8 @@ it.each(["removed", "left"])(
     const link = await ann.link();
     const warnings =
       how === "left"
-        ? await ben.leave({ phrase })
-        : (await ann.store.operations.revoke({ member: "ben" })).warnings;
+        ? await ben.leave({ phrase, force: true })
+        : (await ann.store.operations.revoke({ member: "ben", force: true })).warnings;
     expect(strandedIn(warnings).map(({ text }) => text)).toEqual([
       'only ben can open some rows of the circle "board": to get them back, an admin must readmit ben and add them to the circle again',
     ]);

@@ -84,8 +84,9 @@ function RemoveMember({ member }: { member: Person }) {
         button={texts.removeMember(member.name)}
         look="danger"
         closes
-        action={({ phrase }) => team.remove(member, { phrase })}
-        dryRun={({ phrase }) => team.remove(member, { phrase, dryRun: true })}
+        canForce
+        action={({ phrase, force }) => team.remove(member, { phrase, force: force === "on" })}
+        dryRun={({ phrase, force }) => team.remove(member, { phrase, force: force === "on", dryRun: true })}
       />
     </>
   );

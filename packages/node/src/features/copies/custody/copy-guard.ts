@@ -58,7 +58,7 @@ export class CopyGuard {
     for (let attempt = 1; ; attempt++) {
       await repairs.whenAllSwitched();
       const now = catalog.get(top.row.id) ?? top;
-      if (now.store !== undefined && hasCircles(now.store)) await this.#options.passCircleKeysOn(now.store);
+      if (now.store !== undefined && hasCircles(now.store)) await this.passCircleKeysOn(now.store);
       const stores = catalog.subtree(now).flatMap(({ store }) => store ?? []);
       // A switch opens a new `Store`, which has withdrawn nothing. So the steps start again.
       const hasSwitched = (): boolean => stores.some((store) => repairs.isReplaced(store));
@@ -75,6 +75,11 @@ export class CopyGuard {
         if (options.signal?.aborted === true || !hasSwitched()) throw error;
       }
     }
+  }
+
+  /** Writes the keys of circles that only this device may have. Never rejects. */
+  passCircleKeysOn(root: Store): Promise<unknown> {
+    return this.#options.passCircleKeysOn(root);
   }
 
   async #release(

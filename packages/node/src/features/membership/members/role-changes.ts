@@ -28,6 +28,7 @@ import { ownActor, type Actor } from "../people/actor.ts";
 import { presentKeys } from "../people/grants.ts";
 import { withdrawInvite } from "../people/closings.ts";
 import { assertNoEviction } from "./preview/cut-warnings.ts";
+import { assertNoneStranded, strandedAmong, strandedCircles } from "./preview/stranded-circles.ts";
 import { notAMember } from "./departures.ts";
 import { handOver } from "./hand-over.ts";
 import { keepWrites, type KeepRequest, type Kept } from "./keep-writes.ts";
@@ -82,7 +83,8 @@ export class RoleChanges {
 
   /**
    * Removes a person or a device. A removed device gets no more sessions, so this first fetches the child stores and
-   * files that only it holds, and throws if it cannot. `force` skips that.
+   * files that only it holds, and throws if it cannot. It also throws if only it can open some rows of a circle.
+   * `force` skips both.
    */
   async remove(
     store: Store,
@@ -109,16 +111,21 @@ export class RoleChanges {
       return { ...outcome, atRisk };
     }
     assertKeepsNewerPhrase(outcome.warnings ?? []);
+    const stranded = force ? [] : strandedAmong(outcome.warnings ?? []);
+    const remove = async (): Promise<RoleOutcome> => {
+      assertNoneStranded(stranded);
+      return await this.#writer.write(root, request);
+    };
     // Only devices hold data, so there is nothing to fetch if none goes.
-    if (force || members.length === 0) return await this.#writer.write(root, request);
+    if (force || members.length === 0) return await remove();
 
     if (this.#isRestored(root, members)) throw restoredCopy(SYNC_OR_FORCE);
 
-    // The rescue calls back only if nothing is left at risk.
+    // The rescue calls back only if nothing is left at risk. So a user who then forces the loss of a circle loses no file.
     const rescued = await this.#rescue.run(root, { members, signal }, async () => {
-      outcome = await this.#writer.write(root, request);
+      outcome = await remove();
     });
-    assertNoRisk(rescued, this.#namesOf(root, members));
+    assertNoRisk(rescued, this.#namesOf(root, members), stranded);
     return { ...outcome, atRisk: rescued.fetched };
   }
 
@@ -162,6 +169,28 @@ export class RoleChanges {
     );
   }
 
+  /** Like `assertCirclesOutlastDevice`, before this device leaves. `Departures` has the refusals that come first. */
+  async assertMayLeave(root: Store, signal: AbortSignal): Promise<void> {
+    if (!hasCircles(root) || root.roster.isLastOwner(root.author)) return;
+    // A repeated call only hurries the departure that is under way.
+    const isLeaving = this.#options.catalog.entryOf(root)?.row.leaving !== undefined;
+    if (!isLeaving) await this.assertCirclesOutlastDevice(root, signal);
+  }
+
+  /** Throws if this device is the last that can open some rows of a circle, although it has passed its keys on. */
+  async assertCirclesOutlastDevice(root: Store, signal: AbortSignal): Promise<void> {
+    await this.#sync(root, { member: root.author, signal });
+    assertNoneStranded(await this.#strandedWithout(root, [root.author]));
+  }
+
+  /** Passes this device's keys of circles on, and returns what the team would still lose with these keys of its person. */
+  async #strandedWithout(root: Store, keys: readonly PubKey[]): Promise<Reason[]> {
+    const { copyGuard, departures } = this.#options;
+    if (!hasCircles(root) || departures.isOutside(root)) return [];
+    await copyGuard.passCircleKeysOn(root);
+    return strandedCircles(root, { keys, isDryRun: true });
+  }
+
   /**
    * Takes the first step when a whole person leaves: it removes all its keys except this node, which then leaves like
    * any device. With `isPartial`, the keys that the actor does not outrank stay, and are not an error. A dry run
@@ -177,7 +206,10 @@ export class RoleChanges {
   ): Promise<boolean> {
     const root = this.#options.catalog.openRootOf(store);
     const { system, roster, author } = root;
-    if (presentKeys(system, author).every((key) => equalBytes(key, author))) return false;
+    if (presentKeys(system, author).every((key) => equalBytes(key, author))) {
+      if (!request.force) await this.assertMayLeave(root, request.signal);
+      return false;
+    }
 
     const actor = this.#actorOf(root, request.phrase);
     const isSynced = await this.#sync(root, { ...request, member: author });
@@ -185,7 +217,7 @@ export class RoleChanges {
     if (this.#options.departures.isOutside(root)) throw notAMember();
     assertNotLastOwner(root, { isPerson: true });
     // Only the phrase may have some keys of a circle, and a person who has left passes none on.
-    if (request.phrase !== undefined && request.isDryRun !== true && hasCircles(root))
+    if (request.phrase !== undefined && hasCircles(root))
       await this.#options.features.emit("onPhraseUsed", root, request.phrase);
 
     // This node leaves afterwards, and a recovery key that acts steps down below.
@@ -194,10 +226,15 @@ export class RoleChanges {
       (request.isPartial === true && !roster.mayRevoke(actor.key, key));
     const targets = presentKeys(system, author).filter((key) => !isSkipped(key));
     const isByRecoveryKey = !equalBytes(actor.key, author);
-    if (targets.length === 0 && !isByRecoveryKey) return false;
+    const stranded = request.force ? [] : await this.#strandedWithout(root, [author, actor.key, ...targets]);
+    if (targets.length === 0 && !isByRecoveryKey) {
+      assertNoneStranded(stranded);
+      return false;
+    }
 
     const revocation = { ...request, actor, targets, role: Role.UNSPECIFIED, isSynced };
     const remove = async (): Promise<void> => {
+      assertNoneStranded(stranded);
       if (request.isDryRun === true) return;
       if (targets.length > 0) await this.#revoker.revoke(root, revocation);
       // A recovery key cannot revoke itself, so it steps down, once it no longer needs its rank.
@@ -217,7 +254,7 @@ export class RoleChanges {
     }
     if (this.#isRestored(root, members)) throw restoredCopy(SYNC_OR_FORCE);
     const rescued = await this.#rescue.run(root, { ...request, members }, remove);
-    assertNoRisk(rescued, this.#namesOf(root, members));
+    assertNoRisk(rescued, this.#namesOf(root, members), stranded);
     return true;
   }
 
@@ -257,14 +294,16 @@ export class RoleChanges {
   }
 }
 
-function assertNoRisk({ risks }: Rescued, names: string): void {
+/** `force` would also accept the `stranded` circles, so the refusal names them too. */
+function assertNoRisk({ risks }: Rescued, names: string, stranded: readonly Reason[]): void {
+  const also = stranded.reduce<Reason>((text, each) => reason`${text}; also, ${each}`, "");
   if (risks.length > 0)
     throw new LatticeError(
       "failed-precondition",
       coded(
         "only-there",
         { member: names },
-        reason`only ${names} may hold ${risksText(risks)}, which this node cannot fetch: ${advice("retry", "try again")} when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}`,
+        reason`only ${names} may hold ${risksText(risks)}, which this node cannot fetch: ${advice("retry", "try again")} when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}${also}`,
       ),
     );
 }

@@ -10,6 +10,8 @@ import { assertMigrated } from "../../membership/people/migration/assert-migrate
 import { teamName } from "../../../stores/store-name.ts";
 import type { CatchUpPorts } from "../../copies/custody/catch-up.ts";
 import type { Departures } from "../../membership/members/departures.ts";
+import { includesBytes } from "../../membership/members/key-checks.ts";
+import { assertNoneStranded } from "../../membership/members/preview/stranded-circles.ts";
 import { syncBeforeCut } from "../../membership/members/sync-before-cut.ts";
 import { mayBeNewer } from "../../membership/people/actor.ts";
 import { keysOfPhrase } from "../../membership/people/phrase/phrase.ts";
@@ -27,6 +29,8 @@ interface PersonRequest {
   /** Returns any key of the person. It is called after the sync, which may bring them. */
   readonly findKey: () => PubKey;
   readonly isIn: boolean;
+  /** Removes the person even if nobody who is left can open some rows. */
+  readonly force?: boolean | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -43,7 +47,7 @@ export class CircleCalls {
   }
 
   /** Adds a person to a named circle, or removes them. Returns warnings. */
-  async setPerson(root: Store, { name, findKey, isIn, signal }: PersonRequest): Promise<Reason[]> {
+  async setPerson(root: Store, { name, findKey, isIn, force, signal }: PersonRequest): Promise<Reason[]> {
     const { encryption } = this.#options;
     const circles = await this.#sync(root, signal);
     const circle = circles.get({ name });
@@ -52,9 +56,12 @@ export class CircleCalls {
 
     // A device that removes its own person passes nothing on afterwards.
     if (!isIn) await encryption.passCircleKeysOn(root);
-    const isChanged = await circles.setPerson(name, person, { isIn });
+    const goes = !isIn && includesBytes(circle.view.people, person);
+    const isStranded = goes && circle.dependsOn(person);
+    if (isStranded && force !== true) assertNoneStranded([onlyHolder(root, { name, person })]);
+    await circles.setPerson(name, person, { isIn });
     await encryption.passCircleKeysOn(root);
-    return isChanged && !isIn && circle.dependsOn(person) ? [keysLeft(root, { name, person })] : [];
+    return isStranded ? [keysLeft(root, { name, person })] : [];
   }
 
   /** Opens the keys that only a present or former phrase has got, and passes them on. */
@@ -106,6 +113,12 @@ function toMessage(circle: SealedCircle): daemon.Circle {
     isInside: circle.isInside(),
     lacksKeys: circle.isInside() && circle.lacksKeys(),
   };
+}
+
+function onlyHolder(root: Store, { name, person }: { name: string; person: PubKey }): Reason {
+  const member = root.system.personName(person) || shortForm(person);
+  const text = `only ${member} can open some rows of the circle "${name}": to keep them, first make sure that another person is in it, and let ${member} open it while online`;
+  return coded("circle-stranded", { team: teamName(root), member, circle: name }, text);
 }
 
 function keysLeft(root: Store, { name, person }: { name: string; person: PubKey }): Reason {

@@ -1,7 +1,7 @@
 /** The commands that change who is in a circle or in the team. Unlike in `life`, any admin runs them, and so does a thief. */
 import { toHex } from "@lattice/model";
 import { recovered, removeOf, withPhrase } from "../../life/commands/devices.ts";
-import { remove } from "../../life/commands/removals.ts";
+import { remove, strandsCircle } from "../../life/commands/removals.ts";
 import { about, allOf, picked, rootOf, rootOn } from "../../life/step.ts";
 import { isDone } from "../../life/team.ts";
 import type { CircleTeam, Step } from "../circle-team.ts";
@@ -22,7 +22,8 @@ export async function setPerson(
   { team, person, circle }: Reading,
   { key, label, isIn }: { key: Uint8Array; label: string; isIn: boolean },
 ): Promise<boolean> {
-  const request = { ...about(rootOf(team)), name: circle.label, person: toHex(key), isIn };
+  // The model must also meet the circles whose keys have left with a person.
+  const request = { ...about(rootOf(team)), name: circle.label, person: toHex(key), isIn, force: true };
   const what = `${isIn ? "add" : "remove"} ${label} in ${circle.label}`;
   return isDone(await team.ask(person, what, (client) => client.store.setCirclePerson(request)));
 }
@@ -74,9 +75,12 @@ export async function removeStolen(step: Step): Promise<void> {
 export async function leaveTeam(step: Step): Promise<void> {
   const { team, person } = step;
   if (person.user === team.owner.user) return;
-  const reply = await team.ask(person, "leaveTeam", (client) =>
-    withPhrase(step, (phrase) => client.store.leaveAsPerson({ ...about(rootOf(team)), ...phrase })),
-  );
+  const leave = (force: boolean): Promise<unknown> =>
+    team.ask(person, `${force ? "force " : ""}leaveTeam`, (client) =>
+      withPhrase(step, (phrase) => client.store.leaveAsPerson({ ...about(rootOf(team)), force, ...phrase })),
+    );
+  let reply = await leave(false);
+  if (strandsCircle(reply)) reply = await leave(true);
   if (isDone(reply)) for (const device of team.devicesOf(person.user)) team.outsiders.add(device);
 }
 

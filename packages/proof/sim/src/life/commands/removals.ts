@@ -3,12 +3,14 @@ import type { LatticeClient } from "@lattice/api";
 import { PoisonReason } from "@lattice/kernel/internal";
 import {
   advises,
+  codeIn,
   compareBytes,
   equalBytes,
   formatStoreId,
   hlcToMs,
   idTimestamp,
   LatticeError,
+  reasonOf,
 } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import { Violation } from "../../violation.ts";
@@ -140,9 +142,15 @@ export async function insisting(
   call: (client: LatticeClient, force: boolean) => Promise<unknown>,
 ): Promise<string | undefined> {
   const refusal = await team.ask(person, what, (client) => call(client, false));
-  if (!(refusal instanceof LatticeError) || !insists || !advises(refusal, "force")) return undefined;
+  if (!(refusal instanceof LatticeError) || !advises(refusal, "force")) return undefined;
+  if (!insists && !strandsCircle(refusal)) return undefined;
   const forced = await team.ask(person, `force ${what}`, (client) => call(client, true));
   return isDone(forced) || forced === undefined ? refusal.message : undefined;
+}
+
+/** People always force their way past this refusal, so that the world of circles meets lost rows. */
+export function strandsCircle(reply: unknown): boolean {
+  return reply instanceof LatticeError && codeIn(reasonOf(reply))?.code === "circle-stranded";
 }
 
 /** A readmitted person is a member as soon as the remover says so, also before she knows it. */

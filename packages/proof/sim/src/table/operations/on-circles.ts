@@ -1,10 +1,11 @@
 /** The operations on circles. The outcome compares each circle with its model. */
 import { MINUTE_MS } from "@lattice/model/internal/time-units";
+import type { Choices } from "../../year/edges/edge.ts";
 import { membersOf } from "../../year/model.ts";
 import { isOut } from "../cell.ts";
 import { judgeAdvice, tryEarlierPhrase } from "../check-circles.ts";
 import { BOARD, boardOf, setOnBoard, showCircle, startBoard, startChat } from "../circles.ts";
-import { sync, type Scene } from "../scene.ts";
+import { noteUnreal, sync, type Scene } from "../scene.ts";
 import type { Operations } from "./operation.ts";
 
 /** A node borrows a phrase for five minutes after each use. */
@@ -26,10 +27,25 @@ export const ON_CIRCLES: Operations = {
     async run(scene, attempt) {
       const { club, person, other } = scene;
       const change = { name: BOARD, member: other.name, isIn: false };
-      if (!(await attempt((edge) => edge.circles.setPerson(club.id, change)))) return;
+      const done = await attempt((edge, { force }) => edge.circles.setPerson(club.id, { ...change, force }));
+      if (done === undefined) return;
+      checkForced(scene, done.choices);
       boardOf(scene).people.delete(other);
       // The admin takes their place, and waits for a key that only an outsider has.
       await setOnBoard(scene, person, { isIn: true });
+    },
+  },
+  removeOnlyHolder: {
+    needs: "admin",
+    // Only a removal that goes through says something about the circle.
+    appliesTo: ({ isHeedless }) => !isHeedless,
+    prepare: (scene) => startBoard(scene, scene.other),
+    async run(scene, attempt) {
+      const { club, other } = scene;
+      const done = await attempt((edge, choices) => edge.remove(club.id, { ...choices, member: other.name }));
+      if (done === undefined) return;
+      checkForced(scene, done.choices);
+      club.roles.delete(other);
     },
   },
   writeInCircle: {
@@ -73,6 +89,11 @@ export const ON_CIRCLES: Operations = {
     },
   },
 };
+
+/** The call has taken out the only holder of the board's key. */
+function checkForced(scene: Scene, { force }: Choices): void {
+  if (force !== true) noteUnreal(scene, scene.device, "a circle has lost its rows without force");
+}
 
 /** An admin adds the person again, who uses their newest device while the others are off. */
 async function returnToBoard(scene: Scene): Promise<void> {

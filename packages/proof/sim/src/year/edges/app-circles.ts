@@ -3,7 +3,7 @@ import { table, type Circle, type Team } from "@lattice/app";
 import { z } from "zod";
 import type { CircleEdge, CircleRef, WayIn } from "./circle-edge.ts";
 
-export const CIRCLE_TABLES = { messages: table({ text: z.string() }) };
+export const CIRCLE_TABLES = { messages: table({ text: z.string() }, { write: "writers" }) };
 
 type TeamWithCircles = Pick<
   Team<{ tables: Record<never, never>; circleTables: typeof CIRCLE_TABLES }>,
@@ -23,9 +23,9 @@ export function appCircles(open: (id: string) => Promise<TeamWithCircles>): Circ
     return "name" in ref ? team.circle(ref.name) : team.circleWith(ref.keys);
   };
   return {
-    async setPerson(id, { name, member, isIn }) {
+    async setPerson(id, { name, member, isIn, force }) {
       const { add, remove } = await circleOf(id, { name });
-      return await (isIn ? add : remove)(member);
+      return await (isIn ? add(member) : remove(member, { force }));
     },
     insert: async (id, ref, text) =>
       await (await circleOf(id, ref)).tables.messages.insert({ id: text, text }),

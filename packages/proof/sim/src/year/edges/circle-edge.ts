@@ -17,7 +17,10 @@ export interface ShownCircle {
 }
 
 export interface CircleEdge {
-  setPerson(team: string, change: { name: string; member: string; isIn: boolean }): Promise<Problem[]>;
+  setPerson(
+    team: string,
+    change: { name: string; member: string; isIn: boolean; force?: boolean | undefined },
+  ): Promise<Problem[]>;
   insert(team: string, circle: CircleRef, text: string): Promise<unknown>;
   clear(team: string, circle: CircleRef): Promise<unknown>;
   unlock(team: string, phrase: string): Promise<Problem[]>;

@@ -1,5 +1,6 @@
 /**
- * Warns if keys leave a team that are the last to open some rows of a circle, which is then `lost` (circles.md §5).
+ * Finds out whether keys leave a team that are the last to open some rows of a circle, which is then `lost`
+ * (circles.md §5). That is a refusal, or a warning in a dry run or with `force`.
  *
  * It judges by the wraps, so an admin outside the circle can ask. Any person who stays in the team counts as a holder,
  * because an admin can add them to the circle again.
@@ -7,7 +8,17 @@
 import type { Store } from "@lattice/kernel";
 import { loadedCirclesOf, wrapFor } from "@lattice/keyring";
 import type { SealedCircle } from "@lattice/keyring/circles";
-import { bytesKey, coded, type PubKey, type Reason } from "@lattice/model";
+import {
+  advice,
+  bytesKey,
+  coded,
+  codeIn,
+  LatticeError,
+  reason,
+  type ProblemData,
+  type PubKey,
+  type Reason,
+} from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { KeyKind, type SystemState } from "@lattice/systemstore";
 import { teamName } from "../../../../stores/store-name.ts";
@@ -19,28 +30,48 @@ interface Loss {
   readonly isDryRun: boolean;
 }
 
+/** Turns the `strandedCircles` among the warnings of a dry run into a refusal. */
+export function assertNoneStranded(warnings: readonly Reason[]): void {
+  const [first, ...others] = strandedAmong(warnings);
+  if (first === undefined) return;
+  const all = others.reduce((text, each) => reason`${text}; ${each}`, first);
+  const text = reason`${all}; or ${advice("force", "force it")}`;
+  const data = codeIn(first)!.data as ProblemData["circle-stranded"];
+  throw new LatticeError("failed-precondition", coded("circle-stranded", data, text));
+}
+
+export function strandedAmong(warnings: readonly Reason[]): Reason[] {
+  return warnings.filter((each) => codeIn(each)?.code === "circle-stranded");
+}
+
 /** Returns a warning for each such circle. The root's circles must have loaded. */
 export function strandedCircles(root: Store, { keys, isDryRun }: Loss): Reason[] {
   const { system } = root;
-  const circles = loadedCirclesOf(root)?.visible() ?? [];
   const [first] = keys;
+  const circles = (first && loadedCirclesOf(root)?.visible(first)) ?? [];
   if (first === undefined || circles.length === 0) return [];
 
   const staying = keysInTeam(system).filter((key) => !includesBytes(keys, key));
   const before = withFormerPhrases(system, [...staying, ...keys]);
   const after = withFormerPhrases(system, staying);
+  // Nobody can enter a list, so nobody who stays loses its rows once all its people have gone.
+  const hasReaders = ({ address, view }: SealedCircle): boolean =>
+    "name" in address || view.recipients.some((key) => includesBytes(staying, key));
   const isStranded = (circle: SealedCircle): boolean =>
     openedCount(circle, after, system) < openedCount(circle, before, system) || waitsInVain(circle, after);
 
   const isPerson = !staying.some((key) => isSamePerson(system, key, first));
   const member = (isPerson ? system.personName(first) : system.memberName(first)) || shortForm(first);
-  return circles.filter(isStranded).map(({ address }) => {
-    const circle = "name" in address ? address.name : "";
-    const what = circle === "" ? "one of your chats" : `the circle "${circle}"`;
-    const remedy = remedyFor(member, { isDryRun, leavesCircle: isPerson && circle !== "" });
-    const text = `only ${member} can open some rows of ${what}: ${remedy}`;
-    return coded("circle-stranded", { team: teamName(root), member, circle }, text);
-  });
+  return circles
+    .filter(hasReaders)
+    .filter(isStranded)
+    .map(({ address }) => {
+      const circle = "name" in address ? address.name : "";
+      const what = circle === "" ? "a private chat" : `the circle "${circle}"`;
+      const remedy = remedyFor(member, { isDryRun, leavesCircle: isPerson && circle !== "" });
+      const text = `only ${member} can open some rows of ${what}: ${remedy}`;
+      return coded("circle-stranded", { team: teamName(root), member, circle }, text);
+    });
 }
 
 /** The devices and recovery keys that get the root's keys. */

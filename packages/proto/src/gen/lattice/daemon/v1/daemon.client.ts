@@ -25,6 +25,7 @@ import type { DeleteStoreRequest } from "./daemon.ts";
 import type { ArchiveReply } from "./daemon.ts";
 import type { AnnounceMoveRequest } from "./daemon.ts";
 import type { LeaveAsPersonRequest } from "./daemon.ts";
+import type { LeaveStoreRequest } from "./daemon.ts";
 import type { UnlockCirclesReply } from "./daemon.ts";
 import type { UnlockCirclesRequest } from "./daemon.ts";
 import type { SetCirclePersonReply } from "./daemon.ts";
@@ -841,7 +842,7 @@ export interface IStoreServiceClient {
     /**
      * @generated from protobuf rpc: Leave
      */
-    leave(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, Store>;
+    leave(input: LeaveStoreRequest, options?: RpcOptions): UnaryCall<LeaveStoreRequest, Store>;
     /**
      * @generated from protobuf rpc: LeaveAsPerson
      */
@@ -1336,9 +1337,9 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
     /**
      * @generated from protobuf rpc: Leave
      */
-    leave(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, Store> {
+    leave(input: LeaveStoreRequest, options?: RpcOptions): UnaryCall<LeaveStoreRequest, Store> {
         const method = this.methods[57], opt = this._transport.mergeOptions(options);
-        return stackIntercept<StoreRequest, Store>("unary", this._transport, method, opt, input);
+        return stackIntercept<LeaveStoreRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: LeaveAsPerson

@@ -3891,7 +3891,7 @@ export interface RevokeRequest {
      */
     keepAdmitted: boolean;
     /**
-     * Do not fetch the files and child stores that only the member holds. Without it, the call fails if that is not possible.
+     * Do not fetch the files and child stores that only the member holds. Without it, the call fails if that is not possible, or if only the member can open some rows of a circle.
      *
      * @generated from protobuf field: bool force = 6
      */
@@ -4215,6 +4215,12 @@ export interface SetCirclePersonRequest {
      * @generated from protobuf field: bool is_in = 4
      */
     isIn: boolean;
+    /**
+     * Remove the person even if nobody who is left can open some rows. Without it, the call then fails.
+     *
+     * @generated from protobuf field: optional bool force = 5
+     */
+    force?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.SetCirclePersonReply
@@ -4260,6 +4266,21 @@ export interface UnlockCirclesReply {
     warnings: string[];
 }
 /**
+ * @generated from protobuf message lattice.daemon.v1.LeaveStoreRequest
+ */
+export interface LeaveStoreRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * Leave even if only this node can open some rows of a circle. Without it, the call then fails.
+     *
+     * @generated from protobuf field: optional bool force = 2
+     */
+    force?: boolean;
+}
+/**
  * @generated from protobuf message lattice.daemon.v1.LeaveAsPersonRequest
  */
 export interface LeaveAsPersonRequest {
@@ -4274,7 +4295,7 @@ export interface LeaveAsPersonRequest {
      */
     phrase?: string;
     /**
-     * Do not fetch what only the other devices hold.
+     * Do not fetch what only the other devices hold, and leave even if only this person can open some rows of a circle.
      *
      * @generated from protobuf field: bool force = 3
      */
@@ -8174,7 +8195,8 @@ class SetCirclePersonRequest$Type extends MessageType<SetCirclePersonRequest> {
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "person", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 4, name: "is_in", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 4, name: "is_in", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "force", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -8220,6 +8242,19 @@ class UnlockCirclesReply$Type extends MessageType<UnlockCirclesReply> {
  * @generated MessageType for protobuf message lattice.daemon.v1.UnlockCirclesReply
  */
 export const UnlockCirclesReply = /* @__PURE__ */ new UnlockCirclesReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class LeaveStoreRequest$Type extends MessageType<LeaveStoreRequest> {
+    constructor() {
+        super("lattice.daemon.v1.LeaveStoreRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "force", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.LeaveStoreRequest
+ */
+export const LeaveStoreRequest = /* @__PURE__ */ new LeaveStoreRequest$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class LeaveAsPersonRequest$Type extends MessageType<LeaveAsPersonRequest> {
     constructor() {
@@ -9218,7 +9253,7 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "ListCircles", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List a team's named circles, and the lists that include this node's person", "lattice.options.v1.paired_device": "allow" }, I: StoreRequest, O: ListCirclesReply },
     { name: "SetCirclePerson", options: { "lattice.options.v1.summary": "Add a person to a named circle, or remove them", "lattice.options.v1.paired_device": "allow" }, I: SetCirclePersonRequest, O: SetCirclePersonReply },
     { name: "UnlockCircles", options: { "lattice.options.v1.summary": "Open the circles whose keys only a recovery phrase has", "lattice.options.v1.paired_device": "deny" }, I: UnlockCirclesRequest, O: UnlockCirclesReply },
-    { name: "Leave", options: { "lattice.options.v1.summary": "Leave a root store; this node keeps its copy for 30 days", "lattice.options.v1.paired_device": "allow" }, I: StoreRequest, O: Store },
+    { name: "Leave", options: { "lattice.options.v1.summary": "Leave a root store; this node keeps its copy for 30 days", "lattice.options.v1.paired_device": "allow" }, I: LeaveStoreRequest, O: Store },
     { name: "LeaveAsPerson", options: { "lattice.options.v1.summary": "Leave a root store with all devices and recovery phrases of this node's person", "lattice.options.v1.paired_device": "allow" }, I: LeaveAsPersonRequest, O: Store },
     { name: "AnnounceMove", options: { "lattice.options.v1.summary": "Archive a root store, and tell its members that the team has moved to another", "lattice.options.v1.paired_device": "allow" }, I: AnnounceMoveRequest, O: ArchiveReply },
     { name: "Archive", options: { "lattice.options.v1.summary": "Close a store and those below it for all members, and keep the data", "lattice.options.v1.paired_device": "allow" }, I: StoreRequest, O: ArchiveReply },
