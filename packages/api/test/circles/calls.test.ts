@@ -97,7 +97,7 @@ describe("setCirclePerson", () => {
     }
   });
 
-  it("warns if only the removed person has the keys, and its advice brings them to the others", async () => {
+  it("needs force if only the removed person has the keys, and its advice brings them to the others", async () => {
     const club = await Club.create();
     const ben = await club.admit("ben");
     const cara = await club.admit("cara");
@@ -106,7 +106,10 @@ describe("setCirclePerson", () => {
     await ben.stop();
     await club.choose(club.ann, "+cara");
     await club.say(cara, BOARD);
-    expect(await club.choose(club.ann, "-ben")).toEqual([expect.stringContaining("add ben again")]);
+    await expect(club.choose(club.ann, "-ben")).rejects.toThrow("only ben can open some rows");
+    const forced = { store, ...BOARD, person: "ben", force: true };
+    const { warnings } = await club.ann.client.store.setCirclePerson(forced);
+    expect(warnings).toEqual([expect.stringContaining("add ben again")]);
 
     await club.choose(club.ann, "+ben");
     await ben.start();

@@ -37,8 +37,6 @@ export const ON_CIRCLES: Operations = {
   },
   removeOnlyHolder: {
     needs: "admin",
-    // Only a removal that goes through says something about the circle.
-    appliesTo: ({ isHeedless }) => !isHeedless,
     prepare: (scene) => startBoard(scene, scene.other),
     async run(scene, attempt) {
       const { club, other } = scene;
