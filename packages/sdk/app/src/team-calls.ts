@@ -92,6 +92,7 @@ export function teamOf(
     // People. The casts are for the overloads with `dryRun`, which the handle has too. `me` also needs the status: a
     // device may hear of its removal only there, while its copy of the members still lists it.
     me: live([members, status], () => people.me(status.read().value.membership === "member")),
+    people: live([members], () => people.all),
     members: live([members], () => people.members),
     membersWithoutDevice: live([members], () => people.withoutDevice),
     formerMembers: live([members], () => people.former),

@@ -30,7 +30,7 @@ import type { TeamCircles } from "./circles/circle-types.ts";
 import type { StoredFile } from "./content/stored-file.ts";
 import type { Orphan } from "./deleting/deleted-types.ts";
 import type { Notice, NoticeText } from "./notices/notice-types.ts";
-import type { Me, Member, MemberDevice, Person } from "./people/people.ts";
+import type { Me, Member, MemberDevice, Person, TeamPerson } from "./people/people.ts";
 import type { Present } from "./people/presence.ts";
 import type { PreviewedLive } from "./preview/previewed-live.ts";
 import type { TeamPush } from "./push/push-types.ts";
@@ -210,7 +210,9 @@ export interface Team<Schema extends AppSchema = AppSchema> extends TeamCircles<
 
   /** The person who uses this device. */
   readonly me: PreviewedLive<Me>;
-  /** The people in the team, each with their devices. */
+  /** Everybody who is or was in the team. Use it to find the name for an id in a row, such as that of an assignee. */
+  readonly people: PreviewedLive<readonly TeamPerson[]>;
+  /** The people who have a device in the team, each with their devices. */
   readonly members: PreviewedLive<readonly Member[]>;
   /** The people who have no device in the team, but can return with a recovery phrase, and then have their role. */
   readonly membersWithoutDevice: PreviewedLive<readonly Person[]>;

@@ -36,6 +36,12 @@ export interface Member extends Person {
   readonly devices: readonly MemberDevice[];
 }
 
+/** One of `team.people`. */
+export interface TeamPerson extends Person {
+  /** False for a person who has left or was removed. A person who has only signed out is still present. */
+  readonly isPresent: boolean;
+}
+
 export interface MemberDevice {
   readonly key: string;
   readonly name: string;
@@ -62,6 +68,7 @@ export class People {
   #members: readonly Member[] = [];
   #former: readonly Person[] = [];
   #withoutDevice: readonly Person[] = [];
+  #all: readonly TeamPerson[] = [];
   #version = 0;
 
   /**
@@ -70,6 +77,11 @@ export class People {
    */
   get version(): number {
     return this.#version;
+  }
+
+  /** One entry for each person who is or was in the team, the members first. */
+  get all(): readonly TeamPerson[] {
+    return this.#all;
   }
 
   /** One entry for each person in the team. */
@@ -168,7 +180,17 @@ export class People {
     this.#former = this.#formerOf(infos);
     this.#members = this.#membersOf(infos);
     this.#withoutDevice = this.#withoutDeviceOf(infos);
+    this.#all = this.#allOf(infos);
     return hasChanged;
+  }
+
+  #allOf(infos: readonly MemberInfo[]): TeamPerson[] {
+    const byId = new Map<string, TeamPerson>();
+    for (const { id, key } of [...this.#members, ...this.#withoutDevice])
+      byId.set(id, { ...this.get(key), isPresent: true });
+    for (const { person, key } of infos)
+      if (!byId.has(person.id)) byId.set(person.id, { ...this.get(key), isPresent: false });
+    return [...byId.values()];
   }
 
   #updatePersons(infos: readonly MemberInfo[]): boolean {

@@ -38,9 +38,13 @@ it("lists a member who has signed out everywhere, until an admin removes them", 
   await world.mesh.pass(3_000);
   const absent = await team.membersWithoutDevice.ready();
   expect(absent).toHaveLength(1);
+  const { id, name } = absent[0]!;
+  const founder = { name: "ann", isPresent: true };
+  expect(await team.people.ready()).toMatchObject([founder, { id, name, isPresent: true }]);
   await team.remove(absent[0]!);
   await world.mesh.until(async () => expect(await team.formerMembers.ready()).toHaveLength(1));
   expect(await team.membersWithoutDevice.ready()).toEqual([]);
+  expect(await team.people.ready()).toMatchObject([founder, { id, name, isPresent: false }]);
 });
 
 it.each(["delete", "signOut", "bringTeams"] as const)(
