@@ -1,5 +1,7 @@
 "use client";
 
+export { Conflict } from "./fields/conflict.tsx";
+export { LineField } from "./fields/line-field.tsx";
 export { Header } from "./header.tsx";
 export { Link } from "./routes/link.tsx";
 export { usePath } from "./routes/use-path.ts";

@@ -30,6 +30,8 @@ export const german = {
   qrCode: (label) => `${label} als QR-Code`,
 
   confirmLosses: (button) => `Trotzdem: ${button}`,
+  conflict: (field) => `Mehrere Personen haben „${field}“ gleichzeitig geändert. Behalte eine Fassung:`,
+  noValue: "leer",
   force: "Fortfahren, auch wenn Daten verloren gehen",
   bringTeams: "Beide Konten gehören mir. Alle Geräte des anderen erhalten meine Teams.",
   withoutPhrase: "Ich habe sie verloren",

@@ -18,6 +18,8 @@ export const firstTexts = {
 
   // Forms
   confirmLosses: (button: string) => `${button} anyway`,
+  conflict: (field: string) => `Several people changed the ${field} at the same time. Keep one version:`,
+  noValue: "none",
 
   // Before a team is open
   welcome: (app: string) => `Welcome to ${app}`,
