@@ -67,6 +67,10 @@ describeInEngines("the starter", ({ open }) => {
     return new StarterUser(await open(site.url() + link.replace(/^[^#]*/, "")));
   }
 
+  function isGivenTo(name: string): Promise<void> {
+    return until(async () => expect(await ann.all("article option:checked", "label")).toEqual([name]));
+  }
+
   it("loads in four rounds of requests, until its first synced row", () =>
     withScratch(async (folder) => {
       using site = await serveStarter(dist, address);
@@ -83,6 +87,7 @@ describeInEngines("the starter", ({ open }) => {
   it("three people join by one link", async () => {
     ann = await visit(sites.ann);
     await ann.createTeam("Flat", "Ann");
+    await ann.addTask("   ");
     await ann.addTask("Buy milk");
     const link = await ann.invite();
     ben = await visit(sites.ben, link);
@@ -92,6 +97,22 @@ describeInEngines("the starter", ({ open }) => {
       await person.hasTasks("Buy milk");
     }
     await ann.hasMembers("Ann", "Ben", "Cara");
+  });
+
+  it("two people rename a task while they are apart, and a third sees both titles and keeps one", async () => {
+    proxy.setCut(true);
+    await ann.fill("Title", "Buy tea");
+    await ben.fill("Title", "Buy rice");
+    proxy.setCut(false);
+    for (const { tab } of [ann, ben, cara]) await run(tab, `dispatchEvent(new Event("online"))`);
+    await cara.sees("Ann: Buy tea");
+    await cara.click("Ben: Buy rice");
+    await cara.seesNo("Keep one version");
+    await ann.hasTasks("Buy rice");
+    await cara.fill("Title", "   ");
+    await cara.sees("A task needs a title.");
+    await cara.fill("Title", "Buy milk");
+    for (const person of [ann, ben]) await person.hasTasks("Buy milk");
   });
 
   it("Cara, a writer, copies the team, and deletes the copy as its owner", async () => {
@@ -211,16 +232,38 @@ describeInEngines("the starter", ({ open }) => {
     await ann.hasTasks("Again", "Back", "Buy milk");
   });
 
+  it("Ann gives Eve a task, whose page fits a phone with any name", async () => {
+    await ann.closeDialogs();
+    await run(ann.tab, `document.querySelector('[aria-label="Open Again"]').click()`);
+    await ann.sees("Given to");
+    const overflow = await run(
+      ann.tab,
+      `const [page, select] = document.querySelectorAll("article, article select");
+      select.value = [...select.options].find(({ label }) => label === "Eve").value;
+      select.dispatchEvent(new Event("change", { bubbles: true }));
+      const long = select.appendChild(new Option("W".repeat(35)));
+      page.style.width = "288px";
+      const overflow = page.scrollWidth - page.clientWidth;
+      long.remove();
+      return overflow`,
+    );
+    expect(overflow).toBe(0);
+    await isGivenTo("Eve");
+  });
+
   it("Eve leaves without her phrase, and Ann removes what remains", async () => {
     await eve.open("Teams", "Leave the team", "Leave the team");
     await eve.sees("Ask an admin to remove you");
     await ann.open("Members");
     await ann.sees("Their recovery phrase still works");
+    await isGivenTo("Eve");
     await ann.open("Remove Eve");
     await ann.seesNo("Eve has no device here");
     await ann.open("Members");
     await ann.sees("No longer in the team");
     await ann.seesNo("Their recovery phrase still works");
+    await isGivenTo("Eve (not in the team)");
+    await run(ann.tab, `document.querySelector("article a").click()`);
   });
 
   it("Eve deletes her account without the phrase", async () => {

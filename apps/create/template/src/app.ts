@@ -5,7 +5,7 @@ import { keeperAddress, newToken } from "./api.ts";
 export const app = defineApp({
   tables: {
     tasks: table({
-      title: z.string().check(z.minLength(1, "A task needs a title.")),
+      title: z.string().check(z.regex(/\S/, "A task needs a title.")),
       /** The id of a person, or empty. */
       assignee: z._default(z.string(), ""),
       isDone: z._default(z.boolean(), false),

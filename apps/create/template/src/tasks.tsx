@@ -1,14 +1,14 @@
 import type { RowOf } from "@lattice/app";
-import { useField, useLive, useRows, useTeam } from "@lattice/react";
-import { Avatar, Icon, Link } from "@lattice/screens";
-import { useState, type KeyboardEvent, type SubmitEvent } from "react";
+import { useDraft, useField, useLive, useRows, useTeam } from "@lattice/react";
+import { Avatar, Conflict, Icon, LineField, Link } from "@lattice/screens";
+import type { SubmitEvent } from "react";
 import { app } from "./app.ts";
 
 export function Tasks() {
   const team = useTeam(app);
   const { canWrite } = useLive(team.me);
   const tasks = useRows(team.tables.tasks, { orderBy: "-$created" });
-  const [title, setTitle] = useState("");
+  const [title, setTitle] = useDraft(team, "new task");
 
   function add(event: SubmitEvent) {
     event.preventDefault();
@@ -29,7 +29,7 @@ export function Tasks() {
           autoComplete="off"
           required
           value={title}
-          onChange={(event) => setTitle(event.target.value)}
+          onChange={({ target: { value } }) => setTitle(value.trim() === "" ? "" : value)}
         />
         <button className="lattice-primary">Add</button>
       </form>
@@ -59,9 +59,7 @@ function Task({ task }: { task: RowOf<typeof app, "tasks"> }) {
         checked={task.isDone}
         onChange={() => void task.$set({ isDone: !task.isDone })}
       />
-      <div className="title" data-text={title.value}>
-        <textarea aria-label="Title" rows={1} title={title.error} onKeyDown={ignoreEnter} {...title} />
-      </div>
+      <LineField className="title" aria-label="Title" field={title} />
       <button
         className="delete lattice-quiet"
         aria-label={`Delete ${task.title}`}
@@ -73,8 +71,7 @@ function Task({ task }: { task: RowOf<typeof app, "tasks"> }) {
         <Avatar name={task.$author.name} />
         <Icon name="right" />
       </Link>
+      <Conflict field="title" versions={task.$conflicts.title} />
     </li>
   );
 }
-
-const ignoreEnter = (event: KeyboardEvent) => event.key === "Enter" && event.preventDefault();
