@@ -11,10 +11,9 @@ const USUAL_COLUMNS = Object.entries({ todo: "To do", doing: "Doing", done: "Don
 interface Props {
   columns: readonly Column[];
   openId: string | undefined;
-  onOpen: (id: string) => void;
 }
 
-export function Board({ columns, openId, onOpen }: Props) {
+export function Board({ columns, openId }: Props) {
   const team = useTeam(app);
   const { tables } = team;
   const me = useLive(team.me);
@@ -39,6 +38,14 @@ export function Board({ columns, openId, onOpen }: Props) {
     setLastMove(`${issue.title} is number ${to.at + 1} in ${column.name}.`);
   }
 
+  async function remove(column: Column) {
+    // The board may be filtered, so it does not know the number.
+    const count = await tables.issues.count({ column: column.id });
+    const content = count === 1 ? "its issue" : `its ${count} issues`;
+    if (count === 0 || confirm(`Delete “${column.name}” and ${content} for everybody?`))
+      await column.$delete();
+  }
+
   function addUsualColumns() {
     for (const [id, name] of USUAL_COLUMNS) void tables.columns.upsert({ id, name });
   }
@@ -56,7 +63,12 @@ export function Board({ columns, openId, onOpen }: Props) {
           Mine
         </button>
         {me.canWrite && (
-          <LineForm label="New column" action="Add" onSubmit={(name) => tables.columns.insert({ name })} />
+          <LineForm
+            label="New column"
+            action="Add"
+            draft="column"
+            onSubmit={(name) => tables.columns.insert({ name })}
+          />
         )}
       </div>
       {me.canWrite && columns.length === 0 && (
@@ -72,7 +84,7 @@ export function Board({ columns, openId, onOpen }: Props) {
                 <button
                   className="plain"
                   aria-label={`Delete ${column.name}`}
-                  onClick={() => void column.$delete()}
+                  onClick={() => void remove(column)}
                 >
                   ×
                 </button>
@@ -81,7 +93,7 @@ export function Board({ columns, openId, onOpen }: Props) {
             <ul aria-label={column.name}>
               {issuesIn(column).map((issue) => (
                 <li key={issue.id} aria-current={issue.id === openId}>
-                  <Card issue={issue} onOpen={onOpen} />
+                  <Card issue={issue} />
                   {me.canWrite && <Grip id={issue.id} name={issue.title} onMove={(to) => move(issue, to)} />}
                 </li>
               ))}
@@ -90,6 +102,7 @@ export function Board({ columns, openId, onOpen }: Props) {
               <LineForm
                 label={`New issue in ${column.name}`}
                 action="Add"
+                draft={`issue ${column.id}`}
                 onSubmit={(title) => tables.issues.insert({ title, column: column.id })}
               />
             )}

@@ -1,8 +1,9 @@
 import { useLive, useSnapshot, useTeam } from "@lattice/react";
+import { Link } from "@lattice/screens";
 import { app, type Issue } from "./app.ts";
 import { Online } from "./online.tsx";
 
-export function Card({ issue, onOpen }: { issue: Issue; onOpen: (id: string) => void }) {
+export function Card({ issue }: { issue: Issue }) {
   const team = useTeam(app);
   const { comments, votes } = team.tables;
   const me = useLive(team.me);
@@ -14,9 +15,10 @@ export function Card({ issue, onOpen }: { issue: Issue; onOpen: (id: string) => 
   const vote = () => void (hasVoted ? votes.delete(id) : votes.upsert({ id, issue: issue.id }));
   return (
     <div>
-      <button className="plain" onClick={() => onOpen(issue.id)}>
+      {/* A dragged card slides its link under the start of the drag, and the browser would then drag that. */}
+      <Link to={`/issues/${issue.id}`} className="button plain" draggable={false}>
         {issue.title}
-      </button>
+      </Link>
       <small className="row">
         <button className="label" aria-pressed={hasVoted} disabled={!me.canWrite} onClick={vote}>
           Vote {voteCount}

@@ -47,7 +47,9 @@ export function ChatView({ chat }: { chat: Chat }) {
       </div>
       {hasNewer && <button onClick={showLatest}>Jump to the latest</button>}
       {!isPresent && <small>{name} is no longer in the team.</small>}
-      {canWrite && isPresent && <LineForm label="New message" action="Send" onSubmit={send} />}
+      {canWrite && isPresent && (
+        <LineForm label="New message" action="Send" draft={`message ${chat.id}`} onSubmit={send} />
+      )}
     </article>
   );
 }

@@ -1,7 +1,7 @@
 import { useFile, useTeam } from "@lattice/react";
+import { Conflict } from "@lattice/screens";
 import { useState } from "react";
 import { app, type Issue } from "./app.ts";
-import { Conflict } from "./conflict.tsx";
 
 export function Image({ issue, canWrite }: { issue: Issue; canWrite: boolean }) {
   const team = useTeam(app);

@@ -1,22 +1,19 @@
-import { useField, useLive, usePrivate, useSnapshot, useTeam } from "@lattice/react";
+import { useField, useLive, usePrivate, useRow, useSnapshot, useTeam } from "@lattice/react";
+import { Conflict, LineField, Link } from "@lattice/screens";
 import { lazy, Suspense } from "react";
 import { Activity } from "./activity.tsx";
 import { app, LABELS, type Column, type Issue } from "./app.ts";
 import { Comments } from "./comments.tsx";
-import { Conflict } from "./conflict.tsx";
 import { Image } from "./image.tsx";
+import { SaveState } from "./save-state.tsx";
 import { views } from "./types.ts";
 
 // The editor is larger than the rest of the app, so it loads with the first issue.
 const Description = lazy(async () => ({ default: (await import("./description.tsx")).Description }));
 
-interface Props {
-  issue: Issue;
-  columns: readonly Column[];
-  onClose: () => void;
-}
+const focus = (link: HTMLElement | null) => link?.focus();
 
-export function IssueView({ issue, columns, onClose }: Props) {
+export function IssueView({ issue, columns }: { issue: Issue; columns: readonly Column[] }) {
   const team = useTeam(app);
   const { canWrite } = useLive(team.me);
   const title = useField(issue, "title");
@@ -24,24 +21,22 @@ export function IssueView({ issue, columns, onClose }: Props) {
   const notes = usePrivate(app.account)?.tables.notes;
   const note = useField(notes, issue.id, "text");
   const viewCount = useSnapshot(team.storeOf(views)).value?.[issue.id] ?? 0;
-  const isSaved = issue.$heldBy.length > 0;
+  // Without an id, `useRow` does not look at the table.
+  const storedNote = useRow(notes!, notes && issue.id);
   return (
     <article aria-label="Issue">
       <div className="row">
-        <button autoFocus onClick={onClose}>
+        <Link to="/" className="button" ref={focus}>
           Close
-        </button>
-        <small role="status" className={isSaved ? "dot good" : "dot"}>
-          {isSaved ? "Saved with the team" : "Only on this device"}
-        </small>
+        </Link>
+        <SaveState issue={issue} title={title.value} note={storedNote} />
         {canWrite && (
           <button className="danger" onClick={() => void issue.$delete()}>
             Delete
           </button>
         )}
       </div>
-      <input className="title" aria-label="Title" readOnly={!canWrite} {...title} />
-      {title.error && <p role="alert">{title.error}</p>}
+      <LineField className="title" aria-label="Title" readOnly={!canWrite} field={title} />
       <Conflict field="title" versions={issue.$conflicts.title} />
       <small>
         Opened by {issue.$author.name} on {new Date(issue.$created).toLocaleDateString()} · Views: {viewCount}

@@ -1,16 +1,22 @@
+import { useDraft, useTeam } from "@lattice/react";
 import { useState, type SubmitEvent } from "react";
+import { app } from "./app.ts";
 
 interface Props {
   label: string;
   action: string;
   onSubmit: (text: string) => unknown;
+  /** The name under which the text outlasts this form. A secret has none. */
+  draft?: string;
   /** Keeps the text from spelling services. */
   isSecret?: boolean;
 }
 
 /** One line of text and a button. */
-export function LineForm({ label, action, onSubmit, isSecret }: Props) {
-  const [text, setText] = useState("");
+export function LineForm({ label, action, onSubmit, draft, isSecret }: Props) {
+  const lasting = useDraft(useTeam(app), draft ?? "");
+  const own = useState("");
+  const [text, setText] = draft === undefined ? own : lasting;
 
   function submit(event: SubmitEvent) {
     event.preventDefault();
@@ -27,7 +33,7 @@ export function LineForm({ label, action, onSubmit, isSecret }: Props) {
         spellCheck={!isSecret}
         required
         value={text}
-        onChange={(event) => setText(event.target.value)}
+        onChange={({ target: { value } }) => setText(value.trim() === "" ? "" : value)}
       />
       <button>{action}</button>
     </form>

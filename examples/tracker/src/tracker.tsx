@@ -1,12 +1,11 @@
-import { useLive, usePresence, useRow, useRows, useTeam } from "@lattice/react";
+import { usePresence, useRows, useTeam } from "@lattice/react";
 import { usePath } from "@lattice/screens";
-import { Suspense, useState } from "react";
+import { Suspense } from "react";
 import { app } from "./app.ts";
 import { Board } from "./board.tsx";
 import { Chats } from "./chats.tsx";
-import { IssueView } from "./issue-view.tsx";
 import { Notes } from "./notes.tsx";
-import { views } from "./types.ts";
+import { OpenIssue } from "./open-issue.tsx";
 
 export function Tracker() {
   const [, page, id] = usePath().split("/");
@@ -19,33 +18,20 @@ export function Tracker() {
           <Chats openId={id} />
         </Suspense>
       ) : (
-        <Issues />
+        <Issues openId={page === "issues" && id ? id : undefined} />
       )}
     </div>
   );
 }
 
-function Issues() {
+function Issues({ openId }: { openId: string | undefined }) {
   const team = useTeam(app);
-  const { canWrite } = useLive(team.me);
-  const [openId, setOpenId] = useState<string>();
   const columns = useRows(team.tables.columns, { orderBy: "rank" });
-  const issue = useRow(team.tables.issues, openId);
   usePresence(team, { viewing: openId });
-
-  function open(id: string) {
-    setOpenId(id);
-    if (canWrite && id !== openId) void team.storeOf(views).submit({ issue: id });
-  }
-
   return (
     <div className="panes">
-      <Board columns={columns} openId={openId} onOpen={open} />
-      <Suspense>
-        {issue && (
-          <IssueView key={issue.id} issue={issue} columns={columns} onClose={() => setOpenId(undefined)} />
-        )}
-      </Suspense>
+      <Board columns={columns} openId={openId} />
+      <Suspense>{openId && <OpenIssue key={openId} id={openId} columns={columns} />}</Suspense>
     </div>
   );
 }

@@ -41,7 +41,8 @@ function Deleted({ name }: { name: "issues" | "columns" }) {
 
 /** Work below a column or an issue, which somebody has deleted without seeing that work. */
 export function Orphans() {
-  const { tables, orphans } = useTeam(app);
+  const { tables, orphans, me } = useTeam(app);
+  const { isAdmin } = useLive(me);
   const [first] = useRows(tables.columns, { orderBy: "rank" });
   return useLive(orphans).map(({ table, row, parent }) => (
     <div key={row.id} className="note">
@@ -54,9 +55,16 @@ export function Orphans() {
       {parent.row && (
         <button onClick={() => void tables[parent.table].restore(parent.id)}>Restore both</button>
       )}
-      <button onClick={() => void tables[parent.table].delete(parent.id)}>Delete both</button>
+      {(table !== "votes" || isAdmin || row.$author.isMe) && (
+        <button onClick={() => void deleteOrphan(row)}>Delete both</button>
+      )}
     </div>
   ));
+}
+
+/** The parent is deleted already. Deleting it again would also hide its other orphans. */
+async function deleteOrphan(row: Pick<Issue, "id" | "$delete">) {
+  if (confirm(`Delete “${nameOf(row) ?? "A vote"}” too, for everybody?`)) await row.$delete();
 }
 
 /** For the remains of erased rows, which somebody had edited offline. */

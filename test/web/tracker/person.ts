@@ -34,7 +34,15 @@ export class Person {
   }
 
   click(text: string): Promise<void> {
-    return this.with("button", "found.click()", text);
+    return this.with("button, .panes a.button", "found.click()", text);
+  }
+
+  /** Clicks a button that asks a question, and returns that question. */
+  async answer(selector: string, text: string, isYes: boolean): Promise<string> {
+    const code = `window.asked = ""; confirm = (question) => ((asked = question), ${isYes}); found.click()`;
+    await this.with(selector, code, text);
+    await until(async () => expect(await run(this.tab, "return asked")).not.toBe(""));
+    return await run(this.tab, "return asked");
   }
 
   async follow(...links: string[]): Promise<void> {

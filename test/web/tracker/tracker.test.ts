@@ -16,12 +16,14 @@ import { Person } from "./person.ts";
 
 const build = (): PageFiles => builtExample("tracker");
 const TITLE = '[aria-label="Title"]';
+const NOTE = '[aria-label="Private note"]';
+const COMMENT = '[aria-label="New comment"]';
 const SECRET = "Hush";
 const PHONE = { width: 390, height: 844 };
 
 /** Such as "To do: a, b | Done: c". */
 const BOARD = `return [...document.querySelectorAll(".board ul")].map((list) => list.getAttribute("aria-label") + ":" +
-  [...list.children].map((card) => " " + card.querySelector("button").textContent)).join(" | ")`;
+  [...list.children].map((card) => " " + card.querySelector("a").textContent)).join(" | ")`;
 
 async function expectBoard(people: readonly Person[], board: string): Promise<void> {
   for (const { tab } of people) await until(async () => expect(await run(tab, BOARD)).toBe(board));
@@ -95,7 +97,9 @@ describeInEngines("the tracker", ({ engine, open }) => {
     await ann.knowToken(keeper.token());
     await ann.screens.createTeam("Acme", "Ann");
     await ann.click("usual columns");
+    await ann.submit("New issue in To do", "   ");
     await ann.submit("New issue in To do", "Login fails");
+    await expectBoard([ann], "To do: Login fails | Doing: | Done:");
     await ann.click("Login fails");
     await ann.write("end", "on phones");
     await until(async () => expect(await ann.text("article")).toContain("Saved with the team"));
@@ -144,7 +148,7 @@ describeInEngines("the tracker", ({ engine, open }) => {
     await run(ben.tab, `dispatchEvent(new Event("online"))`);
     for (const person of [ann, ben]) {
       await until(async () =>
-        expect(await person.text("article .note")).toMatch(
+        expect(await person.text("article .lattice-conflict")).toMatch(
           /(?=[^]*Ann: Login hangs)(?=[^]*Ben: Login is slow)/,
         ),
       );
@@ -177,13 +181,18 @@ describeInEngines("the tracker", ({ engine, open }) => {
   it("Ann ends the conflict, and takes back a deletion", async () => {
     await ann.click("Ben: Login is slow");
     for (const person of [ann, ben]) {
-      await until(async () => expect(await person.text("article .note")).toBe(""));
+      await until(async () => expect(await person.text("article .lattice-conflict")).toBe(""));
       await until(async () => expect(await person.property(TITLE, "value")).toBe("Login is slow"));
     }
+    await ben.fill("New comment", "Half a thought");
+    await expectText(ben, "article", "Comment not sent");
     await ann.click("Delete");
+    await expectText(ben, "article", /This issue is not here[^]*Half a thought/);
     await until(async () => expect(await ben.text()).not.toContain("Login is slow"));
     await ann.click("Undo");
     await until(async () => expect(await ben.property(TITLE, "value")).toBe("Login is slow"));
+    expect(await ben.property(COMMENT, "value")).toBe("Half a thought");
+    await ben.fill("New comment", "");
   });
 
   it("counts votes and views, and shows who did what", async () => {
@@ -205,9 +214,12 @@ describeInEngines("the tracker", ({ engine, open }) => {
     const phone = new Person(await open(phoneSite.url()));
     await phone.knowToken(keeper.token());
     await phone.screens.signIn(phrase);
-    await phone.click("Login is slow");
-    await until(async () => expect(await phone.property("textarea", "value")).toBe("Ask Ben"));
-    expect(await ben.property("textarea", "value")).toBe("");
+    await phone.screens.isIn("Acme");
+    const address = await run<string>(ann.tab, "return location.href");
+    await phone.tab.goto(address.replace(annSite.url(), phoneSite.url()));
+    await until(async () => expect(await phone.property(NOTE, "value")).toBe("Ask Ben"));
+    expect(await ben.property(NOTE, "value")).toBe("");
+    await expectText(ann, "article", "Saved with the team");
     await phone.tab.goto("about:blank");
   });
 
@@ -264,15 +276,28 @@ describeInEngines("the tracker", ({ engine, open }) => {
   }
 
   it("reports a card that moves into a column while that is deleted", async () => {
+    await ben.click("Tidy up");
+    await expectText(ben, "article", /Saved with the team[^]*Opened by Ben/);
     setOffline(true);
+    await ben.submit("New comment", "Stray");
+    await expectText(ben, "article", /Only on this device[^]*Stray/);
+    await ben.click("Login is slow");
+    await expectText(ben, "article", "Opened by Ann");
     await ben.fill("Column", "todo");
-    await ann.with('[aria-label="Delete To do"]', "found.click()");
+    await ann.answer('[aria-label="Delete To do"]', "", false);
+    const question = await ann.answer('[aria-label="Delete To do"]', "", true);
+    expect(question).toBe("Delete “To do” and its 2 issues for everybody?");
     await expectBoard([ann], "Doing: Login is slow | Done:");
     setOffline(false);
     await run(ben.tab, `dispatchEvent(new Event("online"))`);
     for (const person of [ann, ben]) await expectText(person, "main", "“Login is slow” is in “To do”");
     expect(await ann.text("main")).not.toContain("Some entries belong");
     await look("orphan");
+    await expectText(ben, "main", "“Stray” is in “To do”");
+    await ben.with(".note", `found.id = "stray"`, "Stray");
+    expect(await ben.answer("#stray button", "Delete both", true)).toContain("“Stray”");
+    await until(async () => expect(await ann.text("main")).not.toContain("Stray"));
+    expect(await ann.text("main")).toContain("“Login is slow” is in “To do”");
     await ben.click("Restore both");
     await expectBoard([ann, ben], "To do: Login is slow, Tidy up, Ship | Doing: | Done:");
   });
@@ -362,6 +387,19 @@ describeInEngines("the tracker", ({ engine, open }) => {
     await until(async () =>
       expect(await ann.text("article [role=alert]")).toContain("An issue needs a title."),
     );
+  });
+
+  it("shows all of a long title, and refuses one of spaces", async () => {
+    const title = "Tidy up the garage, the attic and the shed behind the house before the winter comes";
+    await ann.fill("Title", title);
+    await expectText(ben, ".board", title);
+    const [isCut] = await ann.screens.all<boolean>(
+      TITLE,
+      "scrollWidth > each.clientWidth || each.scrollHeight > each.clientHeight",
+    );
+    expect(isCut).toBe(false);
+    await ann.fill("Title", "   ");
+    await expectText(ann, "article", /Title not saved[^]*An issue needs a title./);
   });
 
   it("Ben becomes a reader, and is then removed", async () => {
