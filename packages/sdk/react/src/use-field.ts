@@ -1,6 +1,7 @@
 /** Binds an input, a textarea or a select to one field of a row. */
 import { LatticeError, type Fields, type Row, type Table } from "@lattice/app";
-import { useLayoutEffect, useRef, useState } from "react";
+import { useEffect, useLayoutEffect, useRef, useState } from "react";
+import { useLatest } from "./use-latest.ts";
 import { useRow } from "./use-rows.ts";
 
 interface FieldEvent {
@@ -21,7 +22,8 @@ export interface FieldProps {
 
 interface Editable<Patch = never> {
   readonly id: string;
-  readonly $set: (patch: Patch) => Promise<void>;
+  readonly $type: (patch: Patch) => string | undefined;
+  readonly $endTyping: () => void;
   readonly $check: (patch: Patch) => string | undefined;
 }
 
@@ -68,34 +70,70 @@ export function useField<Own extends Fields>(
 ): FieldProps;
 export function useField(first: unknown, second: string, third?: string): FieldProps {
   const table = third === undefined ? undefined : (first as Table | undefined);
-  const own = useRowToBe(table, second);
-  return useFieldOf(own ?? (first as Editable<object> | undefined), third ?? second);
+  const { row, ...events } = useRowToBe(table, second);
+  return useFieldOf(row ?? (first as Editable<object> | undefined), third ?? second, events);
+}
+
+interface EditEvents {
+  /** Is called when an invalid keystroke has taken the edit back. */
+  readonly onTakenBack: () => void;
+  readonly onEnd: () => void;
+}
+
+interface RowToBe extends EditEvents {
+  readonly row: Editable<object> | undefined;
 }
 
 /** Stands in for a missing row. A keystroke must not replace one that was deleted meanwhile, or that this app cannot show. */
-function useRowToBe(table: Table | undefined, id: string): Editable<object> | undefined {
+function useRowToBe(table: Table | undefined, id: string): RowToBe {
   const found = useRow(table!, table && id);
   const [shown, setShown] = useState<{ readonly table: Table | undefined; readonly id: string }>();
   const wasShown = shown?.id === id && shown.table === table;
   if (found !== undefined && !wasShown) setShown({ table, id });
-  if (table === undefined || found !== undefined) return found;
-  return {
-    id,
-    $check: () => (wasShown ? "it was deleted" : table.row(id).getSnapshot().invalid[0]?.problem),
-    $set: (patch) => table.upsert({ ...patch, id }),
+  /** The JSON of the row that a single letter has inserted. That row is only a step on the way to a text. */
+  const firstStep = useRef<string>(undefined);
+  const now = () => table?.row(id).getSnapshot();
+
+  const onEnd = (): void => void (firstStep.current = undefined);
+  const onTakenBack = (): void => {
+    const row = now()?.value;
+    if (row === undefined || JSON.stringify([table!.name, row]) !== firstStep.current) return;
+    onEnd();
+    void row.$delete();
+    setShown(undefined);
   };
+  if (table === undefined || found !== undefined) return { row: found, onTakenBack, onEnd };
+
+  const insert = (patch: object): undefined => {
+    // A later failure rolls the row back, and the team reports it.
+    void table.upsert({ ...patch, id });
+    const isLetter = String(Object.values(patch)[0]).length === 1;
+    firstStep.current = isLetter ? JSON.stringify([table.name, now()!.value]) : undefined;
+  };
+  const $check = () => (wasShown ? "it was deleted" : now()!.invalid[0]?.problem);
+  const row = { id, $check, $type: (patch: object) => $check() ?? insert(patch), $endTyping: onEnd };
+  return { row, onTakenBack, onEnd };
 }
 
-function useFieldOf(row: Editable<object> | undefined, name: string): FieldProps {
+function useFieldOf(row: Editable<object> | undefined, name: string, events: EditEvents): FieldProps {
   const value = row && (Reflect.get(row, name) as string | number | null | undefined);
   const place = JSON.stringify([row?.id, name]);
   const stored = String(value ?? "");
   const [last, setDraft] = useState<Draft>();
-  const draft = last && stillValid(last, { place, stored });
+  const draft = last && stillValid(last, { place, stored, row });
   if (draft !== last) setDraft(draft);
   const focused = useRef<Element>(undefined);
   const text = draft?.text ?? stored;
   useCaret(focused.current, text);
+  const typedInto = useRef<Editable<object>>(undefined);
+  const endTyping = (): void => {
+    typedInto.current?.$endTyping();
+    typedInto.current = undefined;
+    events.onEnd();
+  };
+  // An input that is removed, or bound to another field, gets no event for losing the focus.
+  const latestEnd = useLatest(endTyping);
+  useEffect(() => () => latestEnd.current(), [place, latestEnd]);
 
   const props: Omit<FieldProps, "error"> = {
     value: text,
@@ -104,20 +142,26 @@ function useFieldOf(row: Editable<object> | undefined, name: string): FieldProps
       const seen = draft?.seen ?? row;
       const isComposing = draft?.isComposing ?? false;
       const isNumber = typeof value === "number" || type === "number" || type === "range";
-      const error = seen && save(seen, name, meaningsOf(typed, isNumber));
+      const patches = meaningsOf(typed, isNumber).map((meaning) => ({ [name]: meaning }));
+      const error = seen && save(seen, patches, events);
+      typedInto.current = seen;
+      // A choice is complete at once.
+      if (type?.startsWith("select") === true) endTyping();
       const isHeld = isComposing || error !== undefined;
       setDraft({
         place,
         text: typed,
         error,
         stored: undefined,
-        seen: isHeld ? seen : undefined,
+        // A refusal may take typing back, so the row that the person has seen is then that of the next render.
+        seen: isHeld && (error === undefined || draft?.seen !== undefined) ? seen : undefined,
         isComposing,
       });
     },
     onFocus: ({ currentTarget }) => void (focused.current = currentTarget),
     onBlur() {
       focused.current = undefined;
+      endTyping();
       setDraft((now) =>
         now?.error === undefined ? undefined : { ...now, seen: undefined, isComposing: false },
       );
@@ -139,9 +183,13 @@ function useFieldOf(row: Editable<object> | undefined, name: string): FieldProps
   return Object.defineProperty(props, "error", { value: draft?.error }) as FieldProps;
 }
 
-function stillValid(draft: Draft, { place, stored }: { place: string; stored: string }): Draft | undefined {
+function stillValid(
+  draft: Draft,
+  { place, stored, row }: { place: string; stored: string; row: Editable<object> | undefined },
+): Draft | undefined {
   if (draft.place !== place) return undefined;
-  if (draft.stored === undefined) return { ...draft, stored };
+  if (draft.stored === undefined)
+    return { ...draft, stored, seen: draft.seen ?? (draft.error === undefined ? undefined : row) };
   return draft.stored === stored || draft.seen !== undefined ? draft : undefined;
 }
 
@@ -153,22 +201,24 @@ function meaningsOf(text: string, isNumber: boolean): unknown[] {
   return isNumber ? [Number(text), text] : [text, Number(text)];
 }
 
-/** Writes the first value that the schema accepts. Returns the problem if nothing was written. */
-function save(row: Editable<object>, name: string, values: readonly unknown[]): string | undefined {
+/** Writes the first patch that the schema accepts. Otherwise it takes the edit back, and returns the problem. */
+function save(row: Editable<object>, patches: readonly object[], events: EditEvents): string | undefined {
+  const accepted = patches.filter((patch) => row.$check(patch) === undefined);
   let firstProblem: string | undefined;
-  for (const value of values) {
-    const problem = row.$check({ [name]: value }) ?? write(row, { [name]: value });
+  // A row that does not exist yet refuses a value only when it is written.
+  for (const patch of accepted.length > 0 ? accepted : patches.slice(0, 1)) {
+    const problem = write(row, patch, events);
     if (problem === undefined) return undefined;
     firstProblem ??= problem;
   }
   return firstProblem;
 }
 
-function write(row: Editable<object>, patch: object): string | undefined {
+function write(row: Editable<object>, patch: object, { onTakenBack }: EditEvents): string | undefined {
   try {
-    // A later failure rolls the row back, and the team reports it.
-    void row.$set(patch);
-    return undefined;
+    const problem = row.$type(patch);
+    if (problem !== undefined) onTakenBack();
+    return problem;
   } catch (error) {
     return LatticeError.from(error).message;
   }

@@ -146,11 +146,11 @@ describe("useField", () => {
   /** The schema takes what `accepts` does. Each state of the row notes its own writes. */
   async function fieldOf(first: unknown, accepts: (value: unknown) => boolean = (value) => value !== "bad") {
     const writes: unknown[][] = [];
+    const $check = ({ text: value }: { text: unknown }) =>
+      accepts(value) ? undefined : `refused ${JSON.stringify(value)}`;
     const rowOf = (text: unknown, id = "a") => ({
-      ...{ id, text: text as string },
-      $check: ({ text: value }: { text: unknown }) =>
-        accepts(value) ? undefined : `refused ${JSON.stringify(value)}`,
-      $set: async ({ text: value }: { text: unknown }) => void writes.push([text, value]),
+      ...{ id, text: text as string, $check, $endTyping: () => undefined },
+      $type: (patch: { text: unknown }) => $check(patch) ?? void writes.push([text, patch.text]),
     });
     const hook = await hookOf(
       (row: ReturnType<typeof rowOf> | undefined) => useField(row, "text"),
@@ -236,7 +236,7 @@ describe("useField", () => {
 
   it("shows the error of a write that is refused at once, and writes nothing without a row", async () => {
     const { run, now, give, rowOf } = await fieldOf("a");
-    give({ ...rowOf("a"), $set: () => expect.unreachable("read only") });
+    give({ ...rowOf("a"), $type: () => expect.unreachable("read only") });
     run("type b");
     expect([now().error, Object.keys(now()).includes("error")]).toEqual([
       expect.stringContaining("read only"),

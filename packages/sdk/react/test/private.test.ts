@@ -5,7 +5,7 @@ import { kvstore } from "@lattice/kvstore";
 import { TeamProvider, useField, usePrivate, type FieldProps } from "@lattice/react";
 import { rows } from "@lattice/rows";
 import { act, createElement as h, Suspense } from "react";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
 import { until } from "../../../../test/harness/until.ts";
 import { render, usePage } from "./page.ts";
@@ -66,5 +66,28 @@ it("does not take the missing row of another table for a deleted one", async () 
   await page.shows("[]");
   act(() => field.onChange({ currentTarget: { value: "b" } }));
   expect(await tables.drafts.get("card")).toMatchObject({ text: "b" });
+  page.show(null);
+});
+
+it("leaves no row with the first letter of a text that is erased again", async () => {
+  const app = defineApp({ tables: { notes: table({ text: z.string().min(1, "required") }) } });
+  await using team = await inMemory(app, "ann");
+  const { notes } = team.members[0].tables;
+  let field: FieldProps;
+  function Note() {
+    field = useField(notes, "card", "text");
+    return `[${field.value}]`;
+  }
+  const page = await render(h(Suspense, null, h(Note)));
+  await page.shows("[]");
+  const type = (value: string) => act(() => field.onChange({ currentTarget: { value } }));
+  vi.useFakeTimers({ toFake: ["Date"] });
+  for (const text of ["a", "ab", "a", ""]) type(text);
+  vi.useRealTimers();
+  expect([field!.error, await notes.list()]).toEqual(["required", []]);
+  type("b");
+  act(() => field.onBlur());
+  type("");
+  expect(await notes.list()).toEqual([{ id: "card", text: "b" }]);
   page.show(null);
 });

@@ -1,7 +1,7 @@
 import { TeamProvider, useField, useRow, useTeam } from "@lattice/react";
 import type { HTMLInputElement } from "happy-dom";
 import { act, createElement as h, Fragment } from "react";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { until } from "../../../../test/harness/until.ts";
 import { app, render, twoMembers, usePage, window, type schema } from "./page.ts";
 
@@ -116,6 +116,30 @@ describe("useField", () => {
     expect([page.text(), await versions()]).toEqual(['"Alpha"A title is required', ["Alpha"]]);
     page.show(view("b"));
     expect([input.value, page.text()]).toEqual(["Beta", '"Beta"']);
+  });
+
+  it("stores no step of erasing a required text", async () => {
+    const { ben, page, input, type, versions } = await editor();
+    const before = (await ben.tables.issues.get("a"))!.$updated;
+    // No pause may come between the keystrokes.
+    vi.useFakeTimers({ toFake: ["Date"] });
+    for (const text of ["Alph", "Alp", "Al", "A", ""]) type(text);
+    vi.useRealTimers();
+    expect([input.value, page.text()]).toEqual(["", '"Alpha"A title is required']);
+    expect([await versions(), (await ben.tables.issues.get("a"))!.$updated]).toEqual([["Alpha"], before]);
+  });
+
+  it("takes back the steps that were written meanwhile, but not an edit before the input was left", async () => {
+    const { input, type, versions } = await editor();
+    type("Alp");
+    act(() => input.blur());
+    act(() => input.focus());
+    type("A");
+    expect(await versions()).toEqual(["A"]);
+    type("");
+    expect(await versions()).toEqual(["Alp"]);
+    type("B");
+    expect(await versions()).toEqual(["B"]);
   });
 
   it("makes a conflict of a value that arrived behind a refused text", async () => {

@@ -92,6 +92,13 @@ export interface RowExtras<Own extends Fields> {
   /** Like `update` of the table, but made for typing: quick changes of the same text become one write. */
   readonly $set: (patch: RowEdit<Own>) => Promise<void>;
   /**
+   * Like `$set`, for each keystroke in an input. If the patch is invalid, this returns why, and the fields get their
+   * values from before the edit again. So erasing a required title does not leave its first letter.
+   */
+  readonly $type: (patch: RowEdit<Own>) => string | undefined;
+  /** Ends the edit of `$type`, and writes its last keystrokes now. Call it when the input loses the focus. */
+  readonly $endTyping: () => void;
+  /**
    * Returns why `$set` would refuse the patch, in the words of the schema, or undefined if the patch is valid. It
    * writes nothing.
    */

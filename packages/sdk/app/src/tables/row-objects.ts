@@ -18,7 +18,7 @@ import type { Row } from "../schema/row-types.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
 import { bareChange } from "../writing/changes.ts";
 import { ROW_SOURCE, type RowSource } from "./row-source.ts";
-import { problemOfUpdate, updateOf } from "./row-update.ts";
+import { problemOfUpdate, typeInto, updateOf } from "./row-update.ts";
 import { RowVersions, type VersionServices } from "./row-versions.ts";
 
 export interface RowServices extends VersionServices {
@@ -123,12 +123,18 @@ export class RowObjects {
   /** Each getter returns a function that is bound to its row, so an app can pass it on as a callback. */
   #defineMethods(): void {
     const schema = this.#schema;
-    const { writer } = this.#services;
+    const { writer, people } = this.#services;
     this.#defineGetter("$set", ({ stored }) => {
       // Apps call `$set` for each keystroke, so it uses `writer.type`, which delays and merges such writes. If the page
       // closes before they are written, its next start writes them, but only to fields that still have their value from
       // `stored.fields`.
       return (patch: unknown) => writer.type(updateOf(schema, stored, patch), stored.fields);
+    });
+    this.#defineGetter("$type", ({ stored }) => {
+      return (patch: unknown) => typeInto({ schema, stored, writer }, patch, people.me().key);
+    });
+    this.#defineGetter("$endTyping", ({ stored }) => {
+      return () => writer.endEdit({ table: schema.storedName, id: stored.id });
     });
     this.#defineGetter(ROW_SOURCE, ({ stored }): RowSource => ({ schema, stored, writer }));
     this.#defineGetter("$check", ({ stored }) => {

@@ -1,17 +1,18 @@
 /**
- * Turns a patch for a row object into a change for the node: for `row.$set`, `row.$check`, and `keep` of a
- * conflict's version.
+ * Turns a patch for a row object into a change for the node: for `row.$set`, `row.$type`, `row.$check`, and
+ * `keep` of a conflict's version.
  *
  * Unlike `table.update`, such a change builds on the state of the row that the user has seen. It lists the
  * writes whose values that state shows, and replaces only those. So another member's value that arrives
  * meanwhile becomes a conflict, and is not lost.
  */
-import { LatticeError } from "@lattice/model";
+import { LatticeError, toHex } from "@lattice/model";
 import { rowsV1 } from "@lattice/rows/client";
 import type { StoredRow } from "../reading/stored-row.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
 import { isPlainObject } from "../schema/validate.ts";
 import { bareChange, withFields } from "../writing/changes.ts";
+import type { RowSource } from "./row-source.ts";
 import { setPatchOf } from "./set-patch.ts";
 
 /** `stored` must pass the schema. Throws if the patch is not a plain object, or fails the schema. */
@@ -35,6 +36,25 @@ export function problemOfUpdate(schema: TableSchema, stored: StoredRow, patch: u
     const { details, message } = LatticeError.from(error);
     return details["problem"] ?? message;
   }
+}
+
+/** Writes a keystroke, or takes back the edit that has led to an invalid one. Returns the problem in that case. */
+export function typeInto(
+  { schema, stored, writer }: RowSource,
+  patch: unknown,
+  ownKey: string,
+): string | undefined {
+  const names = Object.keys(patch ?? {}).map((name) => schema.storedField(name));
+  const isOfOthers = stored.message.writes.some(
+    ({ author, fields }) => toHex(author) !== ownKey && fields.some((name) => names.includes(name)),
+  );
+  const typed = { table: schema.storedName, id: stored.id, names, shown: stored.fields, isOfOthers };
+
+  const problem = problemOfUpdate(schema, stored, patch);
+  // A later failure rolls the row back, and the team reports it.
+  if (problem === undefined) void writer.edit(updateOf(schema, stored, patch), typed);
+  else writer.takeBackEdit(typed);
+  return problem;
 }
 
 /**

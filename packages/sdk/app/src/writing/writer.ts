@@ -9,19 +9,25 @@
  *
  * Typing is throttled, because every write stays in the log. The first keystroke is sent at once. Later ones into the
  * same fields replace each other in a *held* batch, which is sent when `TYPING_MS` have passed, or before any other
- * write.
+ * write. A keystroke of `edit` that deletes may be on the way to an invalid value, so it is held until a pause.
  */
 import { LatticeError } from "@lattice/model";
-import { rowsV1, type Json, type RowsClient } from "@lattice/rows/client";
+import { rowsV1, type RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
-import { TYPING_MS } from "../limits.ts";
+import { TYPING_MS, UNDO_PAUSE_MS } from "../limits.ts";
 import { invalid } from "../schema/table-schema.ts";
 import { Batch } from "./batch.ts";
+import {
+  FieldEdit,
+  jsonOf,
+  targetOf,
+  type FieldValues,
+  type RowName,
+  type TypedFields,
+} from "./field-edit.ts";
 import { UndoHistory, type Direction } from "./undo-history.ts";
 
 const Kind = rowsV1.Change_Kind;
-
-type FieldValues = Readonly<Record<string, Json>>;
 
 export interface WriterOptions {
   readonly client: Pick<Methods<RowsClient>, "write">;
@@ -47,8 +53,8 @@ interface Typing {
   /** Names the row and the fields. See `typingTarget`. */
   readonly target: string;
   readonly timer: ReturnType<typeof setTimeout>;
-  /** The batch that has started this interval. */
-  readonly sent: Batch;
+  /** The last batch that was sent for these fields. Undefined if the typing has begun by deleting. */
+  readonly sent: Batch | undefined;
   held: Batch | undefined;
 }
 
@@ -60,6 +66,8 @@ export class Writer {
   /** Set while the function of a transaction runs. All writes then go into this batch. */
   #transaction: Batch | undefined;
   #typing: Typing | undefined;
+  /** The edit that the next keystroke may continue. Any other write ends it. */
+  #edit: FieldEdit | undefined;
   /**
    * A node may wait for the content of files before it writes, and later writes must not overtake that one. So from
    * such a write on, each write waits for the answer to the one before. This is the end of that queue, and is undefined
@@ -135,7 +143,61 @@ export class Writer {
     const target = this.#transaction === undefined ? typingTarget(change) : undefined;
     if (target === undefined) return this.write(change);
     this.#options.assertWritable(change);
+    this.#edit = undefined;
+    return this.#type(change, { target, before });
+  }
 
+  /** Like `type`, for a keystroke that `takeBackEdit` may take back. */
+  edit(change: rowsV1.Change, fields: TypedFields): Promise<void> {
+    if (this.#transaction !== undefined || typingTarget(change) === undefined) return this.write(change);
+    this.#options.assertWritable(change);
+
+    const edit = this.#edit?.continuesWith(fields) === true ? this.#edit : new FieldEdit(fields);
+    this.#edit = edit;
+    const { target, values: before, isDeleting: wasDeleting } = edit;
+    edit.note(change);
+    const holdMs = edit.isDeleting ? UNDO_PAUSE_MS : wasDeleting ? TYPING_MS : undefined;
+    return this.#type(change, { target, before, holdMs });
+  }
+
+  /** The input of these fields has become invalid, so they get their values from before the edit again. */
+  takeBackEdit(fields: TypedFields): void {
+    if (this.#edit?.continuesWith(fields) !== true) return;
+    const { target, values: before } = this.#edit;
+    const change = this.#edit.takeBack();
+    if (change === undefined) return;
+
+    const typing = this.#typing;
+    // The node still has those values, so nothing needs to be written.
+    if (typing?.held?.replacedFields === change.fields) return this.#dropHeld(typing, typing.held);
+
+    this.#options.assertWritable(change);
+    // A failure is reported like that of any write.
+    void (change.unset.length > 0 ? this.write(change) : this.#type(change, { target, before }));
+    this.#endTyping();
+  }
+
+  /** Ends the edit of a row, if there is one, and sends what it has held. */
+  endEdit({ table, id }: RowName): void {
+    if (this.#edit?.row.table !== table || this.#edit.row.id !== id) return;
+    this.#edit = undefined;
+    this.#endTyping();
+  }
+
+  #dropHeld(typing: Typing, held: Batch): void {
+    typing.held = undefined;
+    this.#endTyping();
+    this.#unsaved.delete(held);
+    held.hide();
+    held.reply.resolve([]);
+    this.#options.onChange();
+  }
+
+  /** With `holdMs`, even a first keystroke is held, and the wait for sending starts again. */
+  #type(
+    change: rowsV1.Change,
+    { target, before, holdMs }: { target: string; before: FieldValues; holdMs?: number | undefined },
+  ): Promise<void> {
     const ongoing = this.#typing?.target === target ? this.#typing : undefined;
     if (ongoing === undefined) this.#endTyping();
 
@@ -146,10 +208,11 @@ export class Writer {
     batch.changes[0] = { ...change, seen: seen! };
     // `unsavedTyping` needs the values that the node will have just before this batch. For a held batch, those are the
     // values of the batch that was sent before it.
-    batch.replacedFields ??= ongoing?.sent.changes[0]!.fields ?? fieldsReplacedBy(change, before);
+    batch.replacedFields ??= ongoing?.sent?.changes[0]!.fields ?? fieldsReplacedBy(change, before);
     this.#show(batch, target);
 
-    if (ongoing === undefined) this.#sendTyped(batch, target);
+    if (holdMs !== undefined) this.#startInterval({ target, sent: ongoing?.sent, held: batch }, holdMs);
+    else if (ongoing === undefined) this.#sendTyped(batch, target);
     else ongoing.held = batch;
     this.#options.onChange();
     return batch.written;
@@ -195,6 +258,7 @@ export class Writer {
    * was a step, when live queries show the result.
    */
   move(direction: Direction): Promise<boolean> {
+    this.#edit = undefined;
     this.#endTyping();
     const moved: Promise<boolean> = this.history.move(direction).then(
       (wasStep) => new Promise((resolve) => this.#options.whenCurrent(() => resolve(wasStep))),
@@ -222,6 +286,7 @@ export class Writer {
   #submit(batch: Batch): void {
     if (batch.changes.length === 0) return batch.reply.resolve([]);
 
+    this.#edit = undefined;
     this.#endTyping();
     this.#show(batch, undefined);
     void this.#send(batch);
@@ -251,13 +316,18 @@ export class Writer {
 
   /** Sends typing, and starts the interval in which more of it is held. */
   #sendTyped(batch: Batch, target: string): void {
+    this.#startInterval({ target, sent: batch, held: undefined }, TYPING_MS);
+    void this.#send(batch);
+  }
+
+  #startInterval(typing: Omit<Typing, "timer">, lengthMs: number): void {
     const onIntervalEnd = (): void => {
       const held = this.#typing?.held;
       this.#typing = undefined;
-      if (held !== undefined) this.#sendTyped(held, target);
+      if (held !== undefined) this.#sendTyped(held, typing.target);
     };
-    this.#typing = { target, timer: setTimeout(onIntervalEnd, TYPING_MS), sent: batch, held: undefined };
-    void this.#send(batch);
+    clearTimeout(this.#typing?.timer);
+    this.#typing = { ...typing, timer: setTimeout(onIntervalEnd, lengthMs) };
   }
 
   /** Never rejects: the outcome goes to `batch.reply`. */
@@ -320,19 +390,18 @@ export class Writer {
  * replace each other.
  */
 function typingTarget(change: rowsV1.Change): string | undefined {
-  const { table, id, fields, files, sets, unset, references } = change;
+  const { fields, files, sets, unset, references } = change;
   const values = JSON.parse(fields) as Record<string, unknown>;
   const areTypable = Object.values(values).every(
     (value) => typeof value === "string" || typeof value === "number",
   );
   const setsOnlyValues = files.length + sets.length + unset.length + references.length === 0;
-  return areTypable && setsOnlyValues ? JSON.stringify([table, id, Object.keys(values).sort()]) : undefined;
+  return areTypable && setsOnlyValues ? targetOf(change, Object.keys(values)) : undefined;
 }
 
 /** Returns the JSON of the values in `before` that the change overwrites. */
 function fieldsReplacedBy(change: rowsV1.Change, before: FieldValues): string {
-  const names = Object.keys(JSON.parse(change.fields) as object);
-  return JSON.stringify(Object.fromEntries(names.map((name) => [name, before[name]])));
+  return jsonOf(before, Object.keys(JSON.parse(change.fields) as object));
 }
 
 function isAsyncFunction(value: unknown): boolean {
