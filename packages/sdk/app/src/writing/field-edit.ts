@@ -24,20 +24,18 @@ export interface TypedFields extends RowName {
 export class FieldEdit {
   readonly row: RowName;
   readonly target: string;
-  /** Whether the last keystroke has made the text shorter. */
+  /** Whether the last keystroke has deleted text, or has replaced a selection by one letter. */
   isDeleting = false;
   /** The JSON of the fields before the edit. It lacks those that were absent. */
   readonly #start: string;
   /** The last keystroke, until it is taken back. */
   #last: rowsV1.Change | undefined;
-  #length: number;
   #lastMs = 0;
 
   constructor(fields: TypedFields) {
     this.row = fields;
     this.target = targetOf(fields, fields.names);
     this.#start = jsonOf(fields.shown, fields.names);
-    this.#length = this.#start.length;
   }
 
   /** What the edit has made of the fields so far. An input may type through an older state of the row. */
@@ -54,10 +52,9 @@ export class FieldEdit {
   }
 
   note(change: rowsV1.Change): void {
-    const { length } = change.fields;
+    const before = this.#last?.fields ?? this.#start;
     // A keystroke that the schema trims away does not change the direction.
-    if (length !== this.#length) this.isDeleting = length < this.#length;
-    this.#length = length;
+    if (change.fields !== before) this.isDeleting = isDeletion(before, change.fields);
     this.#last = change;
     this.#lastMs = Date.now();
   }
@@ -69,11 +66,18 @@ export class FieldEdit {
 
     const typed = this.values;
     this.#last = undefined;
-    this.#length = this.#start.length;
     const start = this.values;
     const unset = Object.keys(typed).filter((name) => !Object.hasOwn(start, name));
     return { ...last, fields: this.#start, unset };
   }
+}
+
+/** A text that is pasted over a longer one is no deletion, and need not wait. */
+function isDeletion(before: string, after: string): boolean {
+  if (after.length >= before.length) return false;
+  let start = 0;
+  while (start < after.length && before[start] === after[start]) start += 1;
+  return before.endsWith(after.slice(start + 1));
 }
 
 /** Returns a text that names some fields of a row. */
