@@ -72,6 +72,7 @@ export function IssueView({ issue, columns }: { issue: Issue; columns: readonly 
       </div>
       <Image issue={issue} canWrite={canWrite} />
       {notes && <textarea aria-label="Private note" placeholder="A note that only you can read" {...note} />}
+      {notes && <small>The Undo button leaves your private note alone.</small>}
       <Comments issue={issue} canWrite={canWrite} />
       <Activity issue={issue} columns={columns} />
     </article>

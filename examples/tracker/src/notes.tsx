@@ -11,9 +11,7 @@ export function Notes() {
   const { hadNoEffect } = useLive(team.history);
   return (
     <div className="notes">
-      {hadNoEffect && (
-        <p className="note">Nothing has changed, because somebody else has worked on it too.</p>
-      )}
+      {hadNoEffect && <p className="note">Nothing has changed, because there is newer work on it.</p>}
       {role === "reader" && <p className="note">You can read, but not edit.</p>}
       <Suspense>{canWrite && <Orphans />}</Suspense>
       {problems.map(

@@ -5,12 +5,12 @@ import { AllUnread } from "./chats.tsx";
 import { Dialog } from "./dialog.tsx";
 import { Online } from "./online.tsx";
 import { Trash } from "./trash.tsx";
+import { Undo } from "./undo.tsx";
 
 /** The tracker's own part of the header. */
 export function Toolbar() {
   const team = useTeam(app);
   const { canWrite } = useLive(team.me);
-  const { canUndo, canRedo } = useLive(team.history);
   const isBoard = !usePath().startsWith("/chats");
   return (
     <div className="toolbar">
@@ -26,12 +26,7 @@ export function Toolbar() {
       </Link>
       {canWrite && (
         <>
-          <button disabled={!canUndo} onClick={() => void team.undo()}>
-            Undo
-          </button>
-          <button disabled={!canRedo} onClick={() => void team.redo()}>
-            Redo
-          </button>
+          {isBoard && <Undo />}
           <Dialog title="Trash">
             <Trash />
           </Dialog>

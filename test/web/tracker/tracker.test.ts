@@ -189,10 +189,16 @@ describeInEngines("the tracker", ({ engine, open }) => {
     await ann.click("Delete");
     await expectText(ben, "article", /This issue is not here[^]*Half a thought/);
     await until(async () => expect(await ben.text()).not.toContain("Login is slow"));
-    await ann.click("Undo");
+    await ann.click("Undo delete");
     await until(async () => expect(await ben.property(TITLE, "value")).toBe("Login is slow"));
     expect(await ben.property(COMMENT, "value")).toBe("Half a thought");
     await ben.fill("New comment", "");
+    await ben.write("end", ", too");
+    await ben.click("Undo description");
+    await until(async () =>
+      expect(await ben.property(".tiptap", "editor.getText()")).toBe("Only on phones and tablets"),
+    );
+    await expectText(ben, ".toolbar", "Redo description");
   });
 
   it("counts votes and views, and shows who did what", async () => {

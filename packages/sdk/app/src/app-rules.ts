@@ -117,7 +117,8 @@ export const TEAM_RULES: CallRules<Team, "transaction"> = {
     url: ["the path: string"],
     storeOf: ["the type: object"],
     // An outer transaction must fail with it.
-    transaction: ["the transaction: function"],
+    transaction: ["the transaction: function", { name: text }],
+    undoScope: ["the tables: array|object"],
     activity: [{ table: text, id: text, limit: "number?" }],
     onError: [LISTENER],
     setPresence: ["the state: any?"],

@@ -76,3 +76,5 @@ export { moveRow, type MoveRowOptions } from "./tables/move-row.ts";
 export type { RowOf, Table } from "./tables/table.ts";
 export type { AppSchema, Team, TeamStatus } from "./team.ts";
 export type { JsonStore } from "./types/json-store.ts";
+export type { UndoScope } from "./writing/undo-scope.ts";
+export type { UndoStep } from "./writing/undo-step.ts";

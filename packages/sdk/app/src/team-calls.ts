@@ -30,6 +30,7 @@ import { tablesOf } from "./tables/tables-of.ts";
 import type { TeamOptions } from "./team-options.ts";
 import { saveEdits, type TeamParts } from "./team-parts.ts";
 import type { Team } from "./team.ts";
+import { undoScopesOf } from "./writing/undo-scope.ts";
 
 /** `openTeam` opens the result of `team.copy`. It is a parameter, because its own file imports this one. */
 export function teamOf(
@@ -48,6 +49,8 @@ export function teamOf(
     read: () => ({ value: undefined, isReady: true, error: members.read().error }),
     watch: (onChange: () => void) => members.watch(onChange),
   };
+  const tables = tablesOf(parts.tables, parts, teamOptions);
+  const undoScope = undoScopesOf(writer, (compute) => live([whileOpen, localChanges], compute));
 
   const team: Team = {
     id: store.id,
@@ -59,17 +62,16 @@ export function teamOf(
     url: (path) => withTeam(path, store.id),
 
     // Data.
-    tables: tablesOf(parts.tables, parts, teamOptions),
+    tables,
     ...(teamOptions.addCircles?.(parts, teamOptions) ?? NO_CIRCLES),
     storeOf(type) {
       const ownStore = parts.ownStores.get(type.type);
       if (ownStore) return ownStore.api as never;
       throw invalid(`the app has no JSON store type ${type.type}: pass it in the option types of defineApp`);
     },
-    transaction: (write) => writer.transaction(write),
-    undo: () => writer.move("undo"),
-    redo: () => writer.move("redo"),
-    history: live([whileOpen, localChanges], () => writer.history.state),
+    transaction: (write, options) => writer.transaction(write, options?.name),
+    ...undoScope(tables),
+    undoScope,
     activity: ((query) => liveActivity({ client, people, schemas, reads }, query)) as Team["activity"],
     orphans: deleted.orphans,
     async emptyTrash(options) {

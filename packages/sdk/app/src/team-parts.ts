@@ -29,7 +29,9 @@ import { teamStatusOf, UNKNOWN_STATUS } from "./team-status.ts";
 import type { TeamStatus } from "./team.ts";
 import type { OwnStore } from "./types/own-store.ts";
 import { afterWrites } from "./writing/after-writes.ts";
+import { targetOf } from "./writing/field-edit.ts";
 import { heldEdits } from "./writing/held-edits.ts";
+import { undoStepOf, type UndoStep } from "./writing/undo-step.ts";
 import { Writer } from "./writing/writer.ts";
 
 export interface TeamStores {
@@ -325,12 +327,22 @@ export class TeamParts implements TeamStores {
       client: this.tablesStore.client,
       relationsOf: (changes) => this.#groupsOf(changes).flatMap((each) => each.relations),
       assertWritable: (change) => this.#assertWritable(change),
+      describe: (change) => this.#describe(change),
+      prepareUndo: (changes) => this.texts.withoutBlankTexts(changes),
       show: (change) => this.#show(change),
       whenCurrent: (callback, changes) =>
         this.#afterWrite(callback, changes ? this.#groupsOf(changes) : [...this.groups]),
       onChange: () => this.listeners.notify(),
       onError: (error) => this.#reportError(error),
     });
+  }
+
+  #describe(change: rowsV1.Change): UndoStep {
+    const { schemas } = this.#groupByTable.get(change.table)!.options;
+    return undoStepOf(
+      schemas.find((schema) => schema.storedName === change.table)!,
+      change,
+    );
   }
 
   #groupsOf(changes: readonly rowsV1.Change[]): TableGroup[] {
@@ -344,6 +356,13 @@ export class TeamParts implements TeamStores {
       me: () => this.people.me(),
       // A query shows a new row before the node has it. A text of that row can be opened only after that write.
       whenWritten: () => this.writer.flush(),
+      onEdit: ({ table, id, field }, edit, write) => {
+        const description = this.#describe(rowsV1.Change.create({ table, id, unset: [field] }));
+        const target = targetOf({ table, id }, [field]);
+        const subject = { tables: [table], description, write };
+        const isNewStep = this.writer.history.record(Promise.resolve([edit]), subject, target);
+        if (isNewStep) this.listeners.notify();
+      },
       onUnsaved: ({ table, id }) => {
         // While a text has unsaved edits, its row must not show that other members hold it. A row with a shown change
         // has no holders, so this shows an empty update. That update is never sent.

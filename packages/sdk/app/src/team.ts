@@ -37,7 +37,7 @@ import type { TeamPush } from "./push/push-types.ts";
 import type { TableDefinition } from "./schema/fields.ts";
 import type { Table } from "./tables/table.ts";
 import type { JsonStore } from "./types/json-store.ts";
-import type { UndoState } from "./writing/undo-history.ts";
+import type { UndoScope } from "./writing/undo-scope.ts";
 
 /** A call that withdraws a right, as a removal does. Writes can be lost with it, so it has a dry run. */
 interface Cutting<Subject extends unknown[], Options> {
@@ -111,6 +111,9 @@ type PresenceOf<Schema, Side extends "input" | "output"> = Schema extends {
   ? NonNullable<Schema["presence"]["~standard"]["types"]>[Side]
   : unknown;
 
+/** A table with any fields. */
+type SomeTable = Pick<Table, "name" | "ownId">;
+
 interface SignalOptions {
   /** Cancels the call. */
   readonly signal?: AbortSignal | undefined;
@@ -138,7 +141,8 @@ export interface TeamStatus extends StoreStatus {
 /**
  * An open team: its tables, and the people who share them. {@link App.start} returns one. The functions need no `this`.
  */
-export interface Team<Schema extends AppSchema = AppSchema> extends TeamCircles<CircleTablesOf<Schema>> {
+export interface Team<Schema extends AppSchema = AppSchema>
+  extends TeamCircles<CircleTablesOf<Schema>>, UndoScope {
   /** The id of the root store. It never changes. */
   readonly id: string;
   /** The name that the team had when it was opened. */
@@ -164,19 +168,22 @@ export interface Team<Schema extends AppSchema = AppSchema> extends TeamCircles<
   ) => JsonStore<Op, Value, Queries>;
   /**
    * Makes one write of all that the function `write` does with rows, so every member sees all of it or nothing. The
-   * function must be synchronous. If it throws, nothing is written.
+   * function must be synchronous. If it throws, nothing is written. `history` shows the `name` for its step of undo.
    */
-  readonly transaction: (write: () => unknown) => Promise<void>;
+  readonly transaction: (
+    write: () => unknown,
+    options?: { readonly name?: string | undefined },
+  ) => Promise<void>;
   /**
-   * Takes back the last step that was made through this object: a write of rows, a transaction, or typing without a
-   * pause. It spares the fields that others have written since, and deletes no row with the work of another member or tab.
-   * Resolves to whether there was a step.
+   * Returns `undo`, `redo` and `history` for the steps in some tables, such as those of one screen or of a circle. The
+   * team's own three cover its `tables`, and no circle. Equal tables give the same object.
+   *
+   * @example
+   * ```ts
+   * await team.undoScope(team.circleWith(["Ben"]).tables).undo();
+   * ```
    */
-  readonly undo: () => Promise<boolean>;
-  /** Repeats the step that `undo` has last taken back. Resolves to whether there was one. */
-  readonly redo: () => Promise<boolean>;
-  /** Whether there is something to undo or redo. */
-  readonly history: Live<UndoState>;
+  readonly undoScope: (tables: readonly SomeTable[] | Readonly<Record<string, SomeTable>>) => UndoScope;
   /**
    * Returns the latest writes to all tables, to one table, or to one row. Equal queries give the same object while it
    * is in use.

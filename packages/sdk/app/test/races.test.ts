@@ -106,9 +106,13 @@ describe("undo that is not awaited", () => {
   it("leaves a later write alone", async () => {
     const { ann, issues } = await alone();
     await issues.insert({ title: "a" });
-    await Promise.all([ann.undo(), issues.insert({ title: "b" })]);
+    const [, id] = await Promise.all([ann.undo(), issues.insert({ title: "b" })]);
     expect(titles(await issues.list())).toEqual(["b"]);
-    expect(ann.history.getSnapshot().value).toEqual({ canUndo: true, canRedo: false });
+    expect(ann.history.getSnapshot().value).toEqual({
+      canUndo: true,
+      canRedo: false,
+      nextUndo: { action: "insert", table: "issues", id, fields: [] },
+    });
   });
 
   it("counts for later reads, and for closing", async () => {

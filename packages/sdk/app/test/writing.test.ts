@@ -141,7 +141,11 @@ describe("undo", () => {
       expect(await state()).toBe(before);
     }
     expect(await ann.undo()).toBe(false);
-    expect(ann.history.getSnapshot().value).toEqual({ canUndo: false, canRedo: true });
+    expect(ann.history.getSnapshot().value).toEqual({
+      canUndo: false,
+      canRedo: true,
+      nextRedo: { action: "insert", table: "issues", id, fields: [] },
+    });
     for (const after of [...states.slice(1), last]) {
       expect(await ann.redo()).toBe(true);
       expect(await state()).toBe(after);

@@ -38,6 +38,7 @@ export type PrivateTables<Schema extends AppSchema = AppSchema> = Pick<
   | "orphans"
   | "redo"
   | "history"
+  | "undoScope"
   | "upload"
   | "onError"
   | "status"

@@ -1,6 +1,6 @@
 /**
  * Opens a rich text: a Yjs document that stays in sync with one field of a row. `Texts` calls this for each `open()` of
- * an app. Only this file imports Yjs, and it loads when the first text is opened.
+ * an app. Only this file and `text-history.ts` import Yjs, and they load when the first text is opened.
  *
  * A `LatticeProvider` exchanges the updates with the node. This file adds what the team needs to know: whether the text
  * has edits that are not on disk, for its status, and which ones, for a page that closes before they are written.
@@ -15,18 +15,25 @@ import { TYPING_MS } from "../limits.ts";
 import type { Person } from "../people/people.ts";
 import type { OpenText } from "./rich-text.ts";
 
+export { TextHistory } from "./text-history.ts";
+
 export interface OpenTextOptions {
   readonly client: Methods<RowsClient>;
   /** The person whose name the other members see at the cursor. */
   readonly me: Person;
   /** Is called when the text gets its first unsaved edit. The returned function is called when it has none again. */
   readonly onUnsaved: () => () => void;
+  /** Is called with the id of each write of the edits. */
+  readonly onWritten: (id: Uint8Array | undefined) => void;
   readonly onError: (error: LatticeError) => void;
   readonly onClose: (text: TrackedText) => void;
 }
 
 /** An open text as the team sees it. */
 export interface TrackedText extends OpenText {
+  readonly place: TextPlace;
+  /** Resolves when all edits so far are on disk, and rejects if they are refused. */
+  readonly save: () => Promise<void>;
   /** Returns one request with all edits that may not be on disk yet. */
   readonly unsaved: () => rowsV1.PushTextRequest;
 }
@@ -55,6 +62,7 @@ export async function openText(place: TextPlace, options: OpenTextOptions): Prom
   // The provider has no event for a finished write, so this wraps the call with which it writes.
   const push: typeof client.push = async (request, callOptions) => {
     const reply = await client.push(request, callOptions);
+    options.onWritten((reply as rowsV1.PushTextReply).write);
     // The provider counts the edits as unsaved until it has seen this reply, so the check runs in a later task. After a
     // failed write they stay unsaved, and need no check.
     setTimeout(checkSaved);
@@ -72,13 +80,17 @@ export async function openText(place: TextPlace, options: OpenTextOptions): Prom
   reportErrors(provider, options);
   provider.awareness.setLocalStateField("user", userOf(options.me));
 
+  const save = async (): Promise<void> => {
+    if (!provider.hasUnsavedEdits) return;
+    // An editor may have disconnected the provider, and `flush` would then wait forever.
+    provider.connect();
+    await provider.flush();
+  };
   /** Rejects if the edits are refused. The text closes in that case too, and those edits are lost. */
   const saveAndClose = async (): Promise<void> => {
     try {
-      if (!provider.hasUnsavedEdits) return;
-      // An editor may have disconnected the provider, and `flush` would then wait forever.
-      provider.connect();
-      await provider.flush();
+      // A text without edits closes in the same turn.
+      if (provider.hasUnsavedEdits) await save();
     } finally {
       // The provider ends with its document.
       doc.destroy();
@@ -91,6 +103,8 @@ export async function openText(place: TextPlace, options: OpenTextOptions): Prom
     doc,
     awareness: provider.awareness,
     provider,
+    place,
+    save,
     unsaved: () => ({ ...place, update: mergeUpdates(edits) }),
     close: () => (closing ??= saveAndClose()),
   };

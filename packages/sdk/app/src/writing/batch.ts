@@ -19,6 +19,8 @@ export class Batch {
    * the write, its next start writes each field only if it still has that value.
    */
   replacedFields: string | undefined;
+  /** The app's name for a transaction, which its step of undo gets. */
+  name: string | undefined;
   /** Stands in for an empty inverse, if the batch must be a step of undo even then. */
   fallbackInverse: rowsV1.Change[] = [];
   /** Each promise that the app has got rejects by itself, so `markHandled` must know them all. */

@@ -8,9 +8,11 @@
  * Writes are recorded at once, but undos and redos wait for the node and run one after another. So the app can call
  * `undo()` and write again before the undo runs. Each call therefore gets a number, and acts only on the steps of
  * earlier calls.
+ *
+ * Each undo has a *scope*, which is a set of tables. It skips the steps that have changed none of them.
  */
-import type { rowsV1 } from "@lattice/rows/client";
 import { UNDO_PAUSE_MS, UNDO_STEP_COUNT_MAX } from "../limits.ts";
+import type { UndoStep } from "./undo-step.ts";
 
 /** The value of `team.history`, for enabling the buttons of undo and redo. */
 export interface UndoState {
@@ -18,16 +20,40 @@ export interface UndoState {
   readonly canUndo: boolean;
   /** Whether `team.redo()` has a step to repeat. A new write ends that, unless it is refused. */
   readonly canRedo: boolean;
-  /** Set if the last undo or redo has changed nothing, because of a conflict or the work of others. A new step ends it. */
+  /** The step that `undo` would take back. */
+  readonly nextUndo?: UndoStep;
+  /** The step that `redo` would repeat. */
+  readonly nextRedo?: UndoStep;
+  /** Set if the last undo or redo has changed nothing, because of a conflict or of newer work. A new step ends it. */
   readonly hadNoEffect?: true;
 }
 
 export type Direction = "undo" | "redo";
 
-type Changes = readonly rowsV1.Change[];
+/** The stored names of some tables. */
+export type Scope = ReadonlySet<string>;
+
+/** Changes of rows, or edits of a rich text. Only the `Subject` of their step looks into them. */
+type Changes = readonly unknown[];
+
+/** What a step has changed, and how that is taken back. The step for its redo has the same subject. */
+export interface Subject<Change = unknown> {
+  /** The stored names of the tables. */
+  readonly tables: readonly string[];
+  readonly description: UndoStep;
+  /** Writes changes, and resolves with their inverse. */
+  write(changes: readonly Change[]): Promise<Reverted<Change>>;
+}
+
+export interface Reverted<Change> {
+  readonly undo: readonly Change[];
+  /** Whether `undo` may be empty although nothing has stood in the way. */
+  readonly isComplete: boolean;
+}
 
 /** What one undo takes back: a write, a transaction, or all writes of typing without a pause. */
 interface Step {
+  readonly subject: Subject;
   /** One for each write, the latest first. They never reject: the inverse of a failed write is empty. */
   inverses: Promise<Changes>[];
   /** Names the row and the fields, if the writes are typing. */
@@ -42,9 +68,7 @@ interface Step {
 }
 
 export interface UndoOptions {
-  /** Writes changes, and resolves with the reply that has their inverse. */
-  readonly write: (changes: Changes) => Promise<rowsV1.WriteReply>;
-  /** Is called when `state` may have changed. */
+  /** Is called when a state may have changed. */
   readonly onChange: () => void;
 }
 
@@ -62,17 +86,22 @@ export class UndoHistory {
   #lastWriteCall = 0;
   /** The inverses of the writes that the node has not answered. Each write ends redo, unless it is refused. */
   readonly #pending = new Set<Promise<Changes>>();
-  #hadNoEffect = false;
+  /** The step of the last undo or redo, if that has changed nothing. */
+  #withoutEffect: Step | undefined;
 
   constructor(options: UndoOptions) {
     this.#options = options;
   }
 
-  get state(): UndoState {
+  stateOf(scope: Scope): UndoState {
+    const toUndo = this.#done.findLast((step) => isIn(step, scope));
+    const toRedo = this.#pending.size === 0 ? this.#undone.findLast((step) => isIn(step, scope)) : undefined;
     return {
-      canUndo: this.#done.length > 0,
-      canRedo: this.#undone.length > 0 && this.#pending.size === 0,
-      ...(this.#hadNoEffect && { hadNoEffect: true }),
+      canUndo: toUndo !== undefined,
+      canRedo: toRedo !== undefined,
+      ...(toUndo && { nextUndo: toUndo.subject.description }),
+      ...(toRedo && { nextRedo: toRedo.subject.description }),
+      ...(this.#withoutEffect && isIn(this.#withoutEffect, scope) && { hadNoEffect: true }),
     };
   }
 
@@ -84,11 +113,16 @@ export class UndoHistory {
   /**
    * Adds a write, given the promise of its inverse. If it fails or changes nothing, it leaves no step. This does not
    * call `onChange`, and the writer does so later: the write is not sent yet, so a write by a listener would overtake
-   * it.
+   * it. Returns whether the write has begun a new step.
    */
-  record(reply: Promise<Changes>, typingTarget: string | undefined): void {
+  record<Change>(
+    reply: Promise<readonly Change[]>,
+    subject: Subject<Change>,
+    typingTarget?: string,
+  ): boolean {
     const nowMs = Date.now();
-    const step = this.#stepToContinue(typingTarget, nowMs) ?? this.#addStep(typingTarget);
+    const continued = this.#stepToContinue(typingTarget, nowMs);
+    const step = continued ?? this.#addStep(subject, typingTarget);
 
     // This runs only when the node has answered, so `inverse` is defined by then.
     const settle = (changes: Changes): Changes => {
@@ -107,10 +141,11 @@ export class UndoHistory {
     this.#pending.add(inverse);
     step.inverses.unshift(inverse);
     step.lastMs = nowMs;
+    return continued === undefined;
   }
 
   /** Undoes or redoes one step, after all earlier undos and redos. Resolves to whether there was a step. */
-  move(direction: Direction): Promise<boolean> {
+  move(direction: Direction, scope: Scope): Promise<boolean> {
     this.#callCount += 1;
     const call = this.#callCount;
     // Only the answers to the earlier writes show whether there is still something to redo. An undo waits only for the
@@ -118,7 +153,7 @@ export class UndoHistory {
     const earlierWrites = direction === "redo" ? [...this.#pending] : [];
     const moved = this.#queue.then(async () => {
       if (earlierWrites.length > 0) await Promise.all(earlierWrites);
-      return await this.#moveNow(direction, call);
+      return await this.#moveNow(direction, call, scope);
     });
     // The caller gets the error. The next undo or redo must still run.
     this.#queue = moved.catch(() => undefined);
@@ -135,10 +170,10 @@ export class UndoHistory {
     return nowMs - last.lastMs < UNDO_PAUSE_MS && last.call === this.#callCount ? last : undefined;
   }
 
-  #addStep(typingTarget: string | undefined): Step {
+  #addStep(subject: Subject, typingTarget: string | undefined): Step {
     this.#callCount += 1;
-    this.#hadNoEffect = false;
-    const step: Step = { inverses: [], typingTarget, lastMs: 0, call: this.#callCount };
+    this.#withoutEffect = undefined;
+    const step: Step = { subject, inverses: [], typingTarget, lastMs: 0, call: this.#callCount };
     this.#done.push(step);
     if (this.#done.length > UNDO_STEP_COUNT_MAX) this.#done.shift();
     return step;
@@ -160,29 +195,34 @@ export class UndoHistory {
     this.#options.onChange();
   }
 
-  async #moveNow(direction: Direction, call: number): Promise<boolean> {
+  async #moveNow(direction: Direction, call: number, scope: Scope): Promise<boolean> {
     const isUndo = direction === "undo";
     const from = isUndo ? this.#done : this.#undone;
     const to = isUndo ? this.#undone : this.#done;
 
     // The steps of later calls may lie on top, and must stay.
-    const at = from.findLastIndex((step) => step.call < call);
+    const at = from.findLastIndex((step) => step.call < call && isIn(step, scope));
     if (at < 0) return false;
     const step = from.splice(at, 1)[0]!;
 
     const changes = (await Promise.all(step.inverses)).flat();
     // The step's writes have turned out to have no effect, so the step before it is the one to move.
-    if (changes.length === 0) return await this.#moveNow(direction, call);
+    if (changes.length === 0) return await this.#moveNow(direction, call, scope);
 
     try {
-      const { undo: inverse, isUndoTooLarge = false } = await this.#options.write(changes);
-      const hasChangedRows = inverse.length > 0 || isUndoTooLarge;
-      const hadNothingToUndo = step.typingTarget !== undefined && cancelOut(changes);
-      this.#hadNoEffect = !hasChangedRows && !hadNothingToUndo;
+      const { subject } = step;
+      const { undo: inverse, isComplete } = await subject.write(changes);
+      this.#withoutEffect = inverse.length > 0 || isComplete ? undefined : step;
       // A write that was made after this call ends redo, even if the node has accepted it before this undo.
       const hasLaterWriteEndedRedo = isUndo && this.#lastWriteCall > call;
       if (inverse.length > 0 && !hasLaterWriteEndedRedo)
-        insertStep(to, { inverses: [Promise.resolve(inverse)], typingTarget: undefined, lastMs: 0, call });
+        insertStep(to, {
+          subject,
+          inverses: [Promise.resolve(inverse)],
+          typingTarget: undefined,
+          lastMs: 0,
+          call,
+        });
       return true;
     } catch (error) {
       // The step goes back only after a temporary error. A step that can never be written, for example because it is
@@ -195,19 +235,8 @@ export class UndoHistory {
   }
 }
 
-/** Whether typing has left its fields as they were, as a letter and a backspace do. The latest inverse comes first. */
-function cancelOut(inverses: Changes): boolean {
-  const before = new Map<string, unknown>();
-  const after = new Map<string, unknown>();
-  for (const { fields, expected } of inverses) {
-    const earlier = JSON.parse(fields) as Record<string, unknown>;
-    const typed = JSON.parse(expected!.fields) as Record<string, unknown>;
-    for (const [field, value] of Object.entries(typed)) {
-      before.set(field, earlier[field]);
-      if (!after.has(field)) after.set(field, value);
-    }
-  }
-  return [...after].every(([field, value]) => before.get(field) === value);
+function isIn({ subject }: Step, scope: Scope): boolean {
+  return subject.tables.some((table) => scope.has(table));
 }
 
 /** Keeps a stack in the order of the calls, because the app can write while an undo or a redo waits for the node. */

@@ -25,7 +25,9 @@ import {
   type RowName,
   type TypedFields,
 } from "./field-edit.ts";
-import { UndoHistory, type Direction } from "./undo-history.ts";
+import { revertedRows } from "./reverted-rows.ts";
+import { UndoHistory, type Direction, type Scope, type Subject } from "./undo-history.ts";
+import type { UndoStep } from "./undo-step.ts";
 
 const Kind = rowsV1.Change_Kind;
 
@@ -38,6 +40,9 @@ export interface WriterOptions {
   readonly relationsOf: (changes: readonly rowsV1.Change[]) => rowsV1.Relation[];
   /** Throws if this device may not write the change now. */
   readonly assertWritable: (change: rowsV1.Change) => void;
+  readonly describe: (change: rowsV1.Change) => UndoStep;
+  /** Returns the changes of an undo as the node needs them now. */
+  readonly prepareUndo: (changes: readonly rowsV1.Change[]) => Promise<rowsV1.Change[]>;
   /** Makes live queries show a change, and returns a function that hides it again. */
   readonly show: (change: rowsV1.Change) => () => void;
   /** Is called after a write. It calls back when live queries have loaded `changes`. Default: all that the node has. */
@@ -77,11 +82,7 @@ export class Writer {
 
   constructor(options: WriterOptions) {
     this.#options = options;
-    this.history = new UndoHistory({
-      // An undo can bring back files.
-      write: (changes) => this.#request([...changes], { mayWaitForFiles: true }),
-      onChange: options.onChange,
-    });
+    this.history = new UndoHistory({ onChange: options.onChange });
   }
 
   /** The number of writes that are not on this device's disk yet. */
@@ -221,7 +222,7 @@ export class Writer {
   /**
    * Makes one write of all that `collect` writes. If it throws, nothing is written. A nested call joins the outer one.
    */
-  transaction(collect: () => unknown): Promise<void> {
+  transaction(collect: () => unknown, name?: string): Promise<void> {
     // The writes after an `await` would silently fall outside the transaction. The result of `collect` is not tested,
     // because `() => tasks.insert(…)` returns a promise too, and is fine.
     if (isAsyncFunction(collect))
@@ -232,6 +233,7 @@ export class Writer {
     const outer = this.#transaction;
     const isOutermost = outer === undefined;
     const batch = outer ?? new Batch();
+    if (isOutermost) batch.name = name;
     const earlierCount = batch.changes.length;
     this.#transaction = batch;
     try {
@@ -257,10 +259,10 @@ export class Writer {
    * Undoes or redoes one step. Held typing is sent first, so that the undo comes after it. Resolves to whether there
    * was a step, when live queries show the result.
    */
-  move(direction: Direction): Promise<boolean> {
+  move(direction: Direction, scope: Scope): Promise<boolean> {
     this.#edit = undefined;
     this.#endTyping();
-    const moved: Promise<boolean> = this.history.move(direction).then(
+    const moved: Promise<boolean> = this.history.move(direction, scope).then(
       (wasStep) => new Promise((resolve) => this.#options.whenCurrent(() => resolve(wasStep))),
       (error: unknown) => {
         const isReported = this.#options.onError(LatticeError.from(error));
@@ -311,7 +313,21 @@ export class Writer {
     if (this.#unsaved.has(batch)) return;
 
     this.#unsaved.add(batch);
-    this.history.record(batch.reply.promise, target);
+    this.history.record(batch.reply.promise, this.#subjectOf(batch, target !== undefined), target);
+  }
+
+  #subjectOf({ changes, name }: Batch, isTyping: boolean): Subject<rowsV1.Change> {
+    return {
+      tables: [...new Set(changes.map(({ table }) => table))],
+      description: { ...this.#options.describe(changes[0]!), ...(name !== undefined && { name }) },
+      write: async (inverses) => {
+        // An undo can bring back files.
+        const reply = await this.#request(await this.#options.prepareUndo(inverses), {
+          mayWaitForFiles: true,
+        });
+        return revertedRows(reply, isTyping ? inverses : undefined);
+      },
+    };
   }
 
   /** Sends typing, and starts the interval in which more of it is held. */

@@ -19,7 +19,11 @@ it("a write ends redo only if the node accepts it", async () => {
   await undo();
   const refused = () => expect(trips.update("none", { title: "b" })).rejects.toThrow("no row");
   await refused();
-  expect(history.getSnapshot().value).toEqual({ canUndo: false, canRedo: true });
+  expect(history.getSnapshot().value).toEqual({
+    canUndo: false,
+    canRedo: true,
+    nextRedo: { action: "insert", table: "trips", id, fields: [] },
+  });
   await Promise.all([refused(), refused(), redo()]);
   expect(await trips.get(id)).toMatchObject({ title: "a" });
   await undo();

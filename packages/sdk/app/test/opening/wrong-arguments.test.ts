@@ -41,6 +41,7 @@ it("has no call that takes an unknown option", async () => {
     notify: [[]],
     storeOf: [{}],
     transaction: [ignore],
+    undoScope: [[]],
     onError: [ignore],
     onNotice: [ignore],
     setPresence: [1],

@@ -6,11 +6,21 @@
  * deleted one. So each call looks up the present name.
  */
 import { LatticeError } from "@lattice/model";
-import type { Cache, Change, Gap, Op, QueryContext, StateReader, StreamContext } from "@lattice/store";
+import type {
+  Cache,
+  Change,
+  Gap,
+  Op,
+  QueryContext,
+  StateReader,
+  StreamContext,
+  Submitted,
+} from "@lattice/store";
 import type { DocumentOp } from "@lattice/yjs/internal";
 import { push, setAwareness, watch } from "@lattice/yjs/internal/editing";
 import type {
   FollowTextRequest,
+  PushTextReply,
   PushTextRequest,
   RowsOp,
   SetCursorRequest,
@@ -39,7 +49,7 @@ interface Watched {
   isOutdated: boolean;
 }
 
-export async function pushText(context: Context, request: PushTextRequest): Promise<object> {
+export async function pushText(context: Context, request: PushTextRequest): Promise<PushTextReply> {
   const { read, author, role } = context;
   const draft = checkedDraft(read, request);
   draft.assertExists();
@@ -50,17 +60,19 @@ export async function pushText(context: Context, request: PushTextRequest): Prom
 
   // A push can submit several ops, and each is also a write to the row. Each gets a new draft, which sees the op before
   // it, so that it replaces that op and is not concurrent with it. A draft with a text always has a write.
+  let last: Promise<Submitted> | undefined;
   const submit = (op: DocumentOp) => {
     const next = new RowDraft(read, request);
     next.addText(textWriteOf(op));
-    return context.submit(opOf([next.write()!]));
+    last = context.submit(opOf([next.write()!]));
+    return last;
   };
   await push(
     { ...documentContext(context), author, role, submit },
     documentName(draft.stored, request.field),
     request.update,
   );
-  return {};
+  return last === undefined ? {} : { write: (await last).id };
 }
 
 /** Cursors are presence, which Yjs calls awareness. Nothing is written, so the row need not exist. */

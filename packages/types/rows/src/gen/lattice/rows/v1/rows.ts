@@ -2005,6 +2005,12 @@ export interface PushTextRequest {
  * @generated from protobuf message lattice.rows.v1.PushTextReply
  */
 export interface PushTextReply {
+    /**
+     * The id of the last write that was made. A deletion with `expected` that lists it in `seen` does not spare the text.
+     *
+     * @generated from protobuf field: optional bytes write = 1
+     */
+    write?: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.FollowTextRequest
@@ -8134,7 +8140,9 @@ export const PushTextRequest = /* @__PURE__ */ new PushTextRequest$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class PushTextReply$Type extends MessageType<PushTextReply> {
     constructor() {
-        super("lattice.rows.v1.PushTextReply", []);
+        super("lattice.rows.v1.PushTextReply", [
+            { no: 1, name: "write", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
+        ]);
     }
     create(value?: PartialMessage<PushTextReply>): PushTextReply {
         const message = globalThis.Object.create((this.messagePrototype!));
@@ -8147,6 +8155,9 @@ class PushTextReply$Type extends MessageType<PushTextReply> {
         while (reader.pos < end) {
             let [fieldNo, wireType] = reader.tag();
             switch (fieldNo) {
+                case /* optional bytes write */ 1:
+                    message.write = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -8159,6 +8170,9 @@ class PushTextReply$Type extends MessageType<PushTextReply> {
         return message;
     }
     internalBinaryWrite(message: PushTextReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* optional bytes write = 1; */
+        if (message.write !== undefined)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.write);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
