@@ -16,8 +16,9 @@ import { changeName, ChangeSentence } from "./change-sentence.tsx";
 import { oneLinePerWrite } from "./one-line-per-write.ts";
 
 const WRITE_COUNT = 8;
-/** The node also lists the writes of the account and of `$columns`, which are bookkeeping. */
+/** The node also lists the writes of the account and of `$columns` and `$relations`, which are bookkeeping. */
 const READ_COUNT = 40;
+const BOOKKEEPING = /^\$(columns|relations@admins)\//;
 const POLL_MS = 3_000;
 
 export function RecentChanges(): ReactNode {
@@ -32,7 +33,7 @@ export function RecentChanges(): ReactNode {
   const byId = new Map(stores.map((store) => [toHex(store.id), store]));
   const changes = all
     .filter(
-      ({ storeId, subject }) => byId.has(toHex(storeId)) && !printableText(subject)?.startsWith("$columns/"),
+      ({ storeId, subject }) => byId.has(toHex(storeId)) && !BOOKKEEPING.test(printableText(subject) ?? ""),
     )
     .slice(0, WRITE_COUNT);
   if (changes.length === 0 && error === null)

@@ -10,6 +10,7 @@ import { LatticeError } from "@lattice/model";
 import { foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
+import { storeRelations } from "./deleting/store-relations.ts";
 import { PREVIEW_HEAD_START_MS } from "./limits.ts";
 import { openingHandle } from "./preview/opening-handle.ts";
 import { keepPreview, type PreviewPlace, type SavedPreview } from "./preview/saved-preview.ts";
@@ -120,7 +121,12 @@ export async function teamOver(
     else if (previews) savePreviews(parts, previews);
     checkSchemaInDevelopment(parts, options.schemas);
     // `team.copy` needs `openTeam`, which `teamOf` cannot import without a cycle.
-    return teamOf(parts, options, openTeam);
+    const team = teamOf(parts, options, openTeam);
+
+    // This needs the circles, which `teamOf` has added. A team with a preview must not wait for the node here either.
+    const storingRelations = storeRelations(parts);
+    if (preview === undefined) await storingRelations;
+    return team;
   } catch (error) {
     await parts.close();
     throw error;

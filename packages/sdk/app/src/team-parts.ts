@@ -12,7 +12,14 @@
  */
 import type { Holding, MemberInfo, StoreHandle, StoreStatus } from "@lattice/handle";
 import { fromHex, LatticeError, type PubKey, type Reason } from "@lattice/model";
-import { forbiddenText, mayWriteRow, rowsV1, storedName, type RowsClient } from "@lattice/rows/client";
+import {
+  forbiddenText,
+  mayWriteRow,
+  rowsV1,
+  storedName,
+  type RowsClient,
+  type TableRelations,
+} from "@lattice/rows/client";
 import { Listeners } from "@lattice/store/live";
 import type { Download } from "./content/stored-file.ts";
 import { Texts } from "./content/texts.ts";
@@ -55,6 +62,8 @@ export interface TeamExtension {
   readonly catchUp: () => Promise<void>;
   /** Names the tables of all circles at once, even of those that this person cannot read. */
   readonly everyTable: () => Pick<GroupOptions, "client" | "schemas">;
+  /** Says which refs cascade in each circle. */
+  readonly relations: () => TableRelations[];
 }
 
 /** The teams that are open in this program. They may hold edits that their node does not have yet. */

@@ -30,6 +30,12 @@ export {
 } from "./news/clocks.ts";
 export { groupOf } from "./news/group.ts";
 export { markLanguage, orderTermOf } from "./order-term.ts";
+export {
+  inCircleOf,
+  relationChanges,
+  RELATIONS_TABLE,
+  type TableRelations,
+} from "./parents/relation-rows.ts";
 export * from "./query.ts";
 export { newRowId } from "./row-id.ts";
 export {

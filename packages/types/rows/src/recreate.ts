@@ -13,8 +13,9 @@ import type { StateReader } from "@lattice/store";
 import type { CellWrite, RowsOp, RowWrite, TextWrite } from "./gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "./limits.ts";
 import { isCircleTable } from "./names.ts";
-import { hiddenIn } from "./parents/hidden.ts";
+import { hiddenIn, parseRelations } from "./parents/hidden.ts";
 import { isHidden } from "./parents/hidden-rows.ts";
+import { storedRelations } from "./parents/stored-relations.ts";
 import { shownName } from "./rules.ts";
 import { rowCount, tableNames } from "./state/catalog.ts";
 import { contentFields, fileOf, isFile, PRESENT, REMOVED } from "./state/content.ts";
@@ -40,7 +41,7 @@ interface RowInState {
  */
 const PART_BYTES = WRITE_BYTES_MAX / 2;
 
-/** `relations` is the JSON of an app's refs to parent rows. The rows that deleted parents hide are then left out. */
+/** Leaves out the rows that deleted parents hide. `relations` is the JSON of an app's, which count besides the stored ones. */
 export function recreate(
   read: StateReader,
   warn: Warn,
@@ -48,7 +49,7 @@ export function recreate(
   relations = "[]",
 ): Iterable<RowsOp> {
   function* writes(): Iterable<RowWrite> {
-    const hidden = hiddenIn(read, relations);
+    const hidden = hiddenIn(read, storedRelations(read, { table: "", relations: parseRelations(relations) }));
     for (const row of allRows(read)) {
       // A sealed value opens only in this team, and with its author.
       if (!row.exists || isHidden(hidden, row) || isCircleTable(row.table)) continue;

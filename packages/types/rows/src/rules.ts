@@ -46,6 +46,11 @@ export function shownName(table: string): string {
   return table.replace(RULE_SEPARATOR, "@");
 }
 
+/** Names a row in errors. */
+export function labelOf({ table, id }: { readonly table: string; readonly id: string }): string {
+  return `the row "${id}" of "${shownName(table)}"`;
+}
+
 /** Returns the id of a row that belongs to a person. `person` is their id in hex, and `name` the row's plain id. */
 export function authorsId(person: string, name: string): string {
   return `${shortAuthor(person)}-${name}`;

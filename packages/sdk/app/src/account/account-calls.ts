@@ -84,7 +84,7 @@ export function accountCalls(host: AccountHost): AccountCalls {
       await saveEdits(options);
       // Few visits need the code for ZIP files, so it loads only now.
       const { exportAccount } = await import("./export-account.ts");
-      return await exportAccount(await device(), { ...options, types: host.schema.types });
+      return await exportAccount(await device(), { ...options, schema: host.schema });
     },
 
     signOut: (options) => signOut(access, options),

@@ -28,8 +28,8 @@ export async function copyTeam(
 
   // With `withoutAccount`, only this device gets the copy, and no account lists it.
   const request = { name, token, keeper, phrase, acceptIncomplete, withoutAccount: !isForAccount, signal };
-  // A *relation* is a ref that cascades: deleting its parent hides a row. Only the app knows the relations. Without
-  // them, the copy would show the hidden rows again, because it has no deleted parents.
+  // A *relation* is a ref that cascades: deleting its parent hides a row. The team may have stored none, if
+  // no admin has opened this version of the app. The copy, which has no deleted parents, would then show the hidden rows.
   const relations = parts.tables.relations.length > 0 ? JSON.stringify(parts.tables.relations) : undefined;
   const { id, warnings } = await parts.store.operations.copyTeam({ ...request, relations });
 

@@ -1,7 +1,7 @@
 /**
  * Implements `app.account.export()`, which writes all that a person has into a ZIP file. It asks the stores what they
- * hold, so it does not depend on the app's schema. Each team gets a FOLDER, and the account's private tables get the
- * folder `private`.
+ * hold, and needs the app's schema only to leave out the rows that deleted parents hide. Each team gets a FOLDER, and the
+ * account's private tables get the folder `private`.
  *
  *   account.json                      the person, the devices, and each team with its folder and its members
  *   FOLDER/TABLE.jsonl                one row a line; a rich text is plain text, a file field has the file's path, and
@@ -25,17 +25,19 @@ import {
   type TeamInfo,
 } from "@lattice/handle";
 import { advice, coded, LatticeError, reason, reasonOf, toHex, utf8 } from "@lattice/model";
-import type { RowsClient, rowsV1 } from "@lattice/rows/client";
-import { isJsonStoreType, type StoreType } from "@lattice/store";
+import { inCircleOf, type RowsClient, type rowsV1 } from "@lattice/rows/client";
+import { isJsonStoreType } from "@lattice/store";
+import { circleRelationsOf } from "../circles/circle-relations.ts";
 import { rowsService } from "../rows-service.ts";
+import { tableSchemasOf, type Tables } from "../schema/table-schema.ts";
 import { tablesStoreOf } from "../tables-store.ts";
+import type { AppSchema } from "../team.ts";
 import { withCalls } from "./device-calls.ts";
 import { firstOf, ownCircles, type OwnCircle } from "./export-circles.ts";
 import { ZipFile } from "./zip-file.ts";
 
 interface ExportOptions {
-  /** The app's own store types. */
-  readonly types?: readonly StoreType[] | undefined;
+  readonly schema: AppSchema;
   readonly force?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -46,6 +48,13 @@ interface ExportOptions {
 interface PendingFile {
   readonly path: string;
   readonly file: rowsV1.FileField;
+}
+
+/** Some tables of one store, and the folder that gets them. */
+interface RowsPlace {
+  readonly folder: string;
+  /** The app's refs that cascade. The store lacks them until an admin has opened this version of the app. */
+  readonly relations: rowsV1.Relation[];
 }
 
 /** Where the child stores of one root go. */
@@ -157,7 +166,7 @@ class Export {
     // not do.
     const tablesStore = await tablesStoreOf(root, { signal });
     try {
-      await this.#addTables(tablesStore, folder);
+      await this.#addTables(tablesStore, { folder, relations: cascadesOf(this.#options.schema.tables) });
       const own = await ownCircles({ root, tablesStore }, { signal }).catch((error: unknown) =>
         this.#leaveOut(`the circles in ${folder}`, error),
       );
@@ -183,6 +192,10 @@ class Export {
     teamFolder: string,
   ): Promise<object[]> {
     const parent = this.#zip.reserve("circles", { folder: teamFolder });
+    const { tables: teamTables, circleTables = {} } = this.#options.schema;
+    const inEach = circleRelationsOf({ tables: teamTables, circleTables }).flatMap(
+      ({ relations }) => relations,
+    );
     const entries: object[] = [];
     for (const { label, people, access, tables } of circles) {
       const what = `${tables.length > 0 ? "some" : "the"} rows of the circle "${label}" in ${teamFolder}`;
@@ -193,7 +206,7 @@ class Export {
       if (tables.length === 0) continue;
 
       const folder = this.#zip.reserve(label, { folder: parent });
-      await this.#addRows(store, tables, folder);
+      await this.#addRows(store, tables, { folder, relations: inCircleOf(tables[0]!.stored, inEach) });
       entries.push({ name: label, people, access, folder });
     }
     return entries;
@@ -207,7 +220,8 @@ class Export {
     const [accountRoot, tablesInfo] = opened;
 
     await using tablesStore = new Handle(this.#share.another(rowsService), tablesInfo, rowsService);
-    await this.#addTables(tablesStore, folder);
+    const relations = cascadesOf(this.#options.schema.account?.tables ?? {});
+    await this.#addTables(tablesStore, { folder, relations });
     await this.#addChildren(accountRoot.id, { folder, tablesId: tablesStore.id });
     return accountRoot.id;
   }
@@ -217,7 +231,8 @@ class Export {
    * noted in `leftOut`. It does not stop the export even without `force`, because trying again would not help.
    */
   async #addChildren(parentId: string, place: ChildPlace): Promise<void> {
-    const { types = [], signal } = this.#options;
+    const { schema, signal } = this.#options;
+    const { types = [] } = schema;
     const { folder, tablesId } = place;
 
     for (const info of this.#stores.filter(({ parent }) => parent === parentId)) {
@@ -248,20 +263,24 @@ class Export {
     });
   }
 
-  async #addTables(store: StoreHandle<RowsClient>, folder: string): Promise<void> {
+  async #addTables(store: StoreHandle<RowsClient>, place: RowsPlace): Promise<void> {
     const { signal } = this.#options;
-    await this.#sync(store, `some rows in ${folder}`);
+    await this.#sync(store, `some rows in ${place.folder}`);
 
     // The type of a client's options does not allow `signal: undefined`. The same holds in the other methods.
     const { tables } = await store.client.tables({}, signal && { signal });
     await this.#addRows(
       store,
       tables.map(({ name }) => ({ name, stored: name })),
-      folder,
+      place,
     );
   }
 
-  async #addRows(store: StoreHandle<RowsClient>, tables: OwnCircle["tables"], folder: string): Promise<void> {
+  async #addRows(
+    store: StoreHandle<RowsClient>,
+    tables: OwnCircle["tables"],
+    { folder, relations }: RowsPlace,
+  ): Promise<void> {
     const { signal } = this.#options;
     const callOptions = signal && { signal };
     const pendingFiles: PendingFile[] = [];
@@ -270,7 +289,7 @@ class Export {
       // An empty cursor asks for the first page, and in a reply it marks the last one.
       let cursor: Uint8Array = new Uint8Array(0);
       do {
-        const { rows, next } = await store.client.list({ table, cursor }, callOptions);
+        const { rows, next } = await store.client.list({ table, cursor, relations }, callOptions);
         entry.push(utf8(rows.map((row) => this.#lineOf(row, folder, pendingFiles)).join("")));
         cursor = next;
       } while (cursor.length > 0);
@@ -354,6 +373,10 @@ class Export {
       );
     this.#leftOut.push(what);
   }
+}
+
+function cascadesOf(tables: Tables): rowsV1.Relation[] {
+  return tableSchemasOf(tables).flatMap(({ relations }) => relations);
 }
 
 function endEntry(entry: ReturnType<ZipFile["add"]>): void {

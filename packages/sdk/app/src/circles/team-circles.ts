@@ -15,6 +15,7 @@ import { addressOf, idOf, listOf } from "./address.ts";
 import { checkCircleTables } from "./check-circle-tables.ts";
 import { circleOf, type CircleHost } from "./circle-calls.ts";
 import { CircleList, type InfoById } from "./circle-list.ts";
+import { circleRelationsOf } from "./circle-relations.ts";
 import { circleSchemasOf, type AppTables } from "./circle-schema.ts";
 import { CircleStanding } from "./circle-standing.ts";
 import type { Circle, TeamCircles } from "./circle-types.ts";
@@ -97,6 +98,10 @@ class OpenCircles implements TeamExtension {
   everyTable(): ReturnType<TeamExtension["everyTable"]> {
     const { app, parts } = this.#host;
     return { client: parts.tablesStore.client, schemas: circleSchemasOf(app) };
+  }
+
+  relations(): ReturnType<TeamExtension["relations"]> {
+    return circleRelationsOf(this.#host.app);
   }
 
   #checked(address: CircleAddress): Circle {

@@ -5,7 +5,7 @@ import { rows } from "@lattice/rows";
 import { expect, it, onTestFinished } from "vitest";
 import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
 import { until } from "../../../../../test/harness/until.ts";
-import { defineApp } from "../../src/index.ts";
+import { defineApp, ref, table } from "../../src/index.ts";
 import { codesOf, refusalOf } from "../members/account-scene.ts";
 import { clubInMemory, clubTables, texts } from "./club.ts";
 import { textsIn, unzipped } from "./in-folders.ts";
@@ -20,25 +20,25 @@ async function scene() {
   const keeper = mesh.keeper();
   keeper.start();
   const defined = defineApp({ ...clubTables, account: { keeper: keeper.address() } });
-  async function start(name: string) {
+  async function start(name: string, version = defined) {
     const node = await mesh.node(name);
     await node.setName(name);
     const running = { node, isPage: false, close: async () => undefined };
-    return defined.on({ device: new LocalDevice({ start: async () => running, erase: () => undefined }) });
+    return version.on({ device: new LocalDevice({ start: async () => running, erase: () => undefined }) });
   }
   const annApp = await start("ann");
   const ann = await annApp.create({ name: "club", token: keeper.token() });
   const settle = () => mesh.pass(SETTLE_MS);
 
-  async function admit(name: string) {
-    const app = await start(name);
+  async function admit(name: string, version = defined) {
+    const app = await start(name, version);
     const team = await app.join(await ann.invite());
     await settle();
     const exported = async (options = {}) =>
       unzipped(await (await app.account.export(options)).arrayBuffer());
     return { app, team, exported };
   }
-  return { mesh, annApp, ann, admit, settle };
+  return { mesh, defined, annApp, ann, admit, settle };
 }
 
 it("exports name each own circle that is not open, and no circle of others", async () => {
@@ -67,6 +67,25 @@ it("exports name each own circle that is not open, and no circle of others", asy
   });
 });
 
+it("exports no row that a cascade hides, although no admin has opened that version of the app", async () => {
+  const { defined, admit } = await scene();
+  const newTables = { posts: table({}), likes: table({ post: ref("posts", { onDelete: "cascade" }) }) };
+  const account = { ...defined.schema.account, tables: newTables };
+  const newer = defineApp({ tables: newTables, circleTables: newTables, account });
+  const { app, team, exported } = await admit("ben", newer as unknown as typeof defined);
+  const own = (await (app as unknown as typeof newer).account.open())!;
+  for (const place of [team, team.circleWith(["ann"]), own]) {
+    const { posts, likes } = (place as typeof own).tables;
+    for (const id of ["a", "b"]) await Promise.all([posts.insert({ id }), likes.insert({ id, post: id })]);
+    await posts.delete("a");
+  }
+
+  const files = await exported();
+  const paths = ["club/likes.jsonl", "club/circles/ann/likes.jsonl", "private/likes.jsonl"];
+  for (const path of paths) expect(files[path]!.match(/"id":"\w+"/g)).toEqual(['"id":"b"']);
+  await own.close();
+});
+
 it("copies a team with rows in circles only with acceptIncomplete, and without them", async () => {
   const { annApp, ann, admit } = await scene();
   await admit("ben");
@@ -78,7 +97,8 @@ it("copies a team with rows in circles only with acceptIncomplete, and without t
 
   const copy = await ann.copy({ name: "next", acceptIncomplete: true });
   expect(await copy.tables.events.count()).toBe(1);
-  expect((await copy.tablesStore.client.tables({ prefix: "$" })).tables).toEqual([]);
+  const { tables } = await copy.tablesStore.client.tables({ prefix: "$" });
+  expect(tables.map(({ name }) => name)).toEqual(["$relations@admins"]);
   expect(await textsIn(ann.circleWith(["ben"]).tables.messages)).toEqual(["Hello"]);
 });
 

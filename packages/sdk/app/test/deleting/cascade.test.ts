@@ -1,4 +1,4 @@
-import { rowsV1 } from "@lattice/rows/client";
+import { rowsV1, storedName } from "@lattice/rows/client";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
 import { defineApp, ref, setOf, storedAs, table, type Team } from "../../src/index.ts";
@@ -121,8 +121,12 @@ describe("a ref that cascades", () => {
 
   it("has a trash, which a copy leaves out and an admin empties", async () => {
     const { ann, ben, part, join, settled } = await scene();
-    const stored = async ({ tablesStore }: Board) =>
-      (await tablesStore.client.tables({})).tables.map(({ count }) => count);
+    // With `defaults` and without relations, a count includes the hidden rows.
+    const stored = async ({ tablesStore: { client } }: Board) => {
+      const names = ["cards", storedName("comments", "author"), "lists"];
+      const replies = await Promise.all(names.map((name) => client.count({ table: name, defaults: "{}" })));
+      return replies.map(({ count }) => count);
+    };
     const trash = await watched(ann.tables.columns.trash());
     await ben.tables.columns.delete("a");
     await settled();
@@ -135,7 +139,7 @@ describe("a ref that cascades", () => {
     ]);
     await copy.tables.columns.delete("b");
     await copy.emptyTrash();
-    expect(await stored(copy)).toEqual([]);
+    expect(await stored(copy)).toEqual([0, 0, 0]);
     await copy.close();
 
     part(ben);

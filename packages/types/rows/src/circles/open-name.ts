@@ -39,6 +39,12 @@ export function everyCircleTableName({ name, rule }: Pick<CircleTable, "name" | 
   return storedName(OPEN_NAME_MARK + JSON.stringify([null, name, []]), rule);
 }
 
+/** Returns the stored name of an open one, without the id of its circle. */
+export function nameInCircle(open: string): string {
+  const { name, rule } = parseOpenName(open);
+  return storedName(name, rule);
+}
+
 export function parseOpenName(open: string): NamedTable {
   const { name: json, rule } = splitName(open.slice(OPEN_NAME_MARK.length));
   const [circle, name, plainFields] = partsOf(json);

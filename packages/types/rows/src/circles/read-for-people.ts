@@ -6,7 +6,9 @@ import { LatticeError } from "@lattice/model";
 import type { QueryContext } from "@lattice/store";
 import type { Circle } from "@lattice/store/internal/circles";
 import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
+import { storedRelations } from "../parents/stored-relations.ts";
 import { fieldsOf } from "../state/catalog.ts";
+import { cachedWithCircleGraphs } from "./circle-graphs.ts";
 import { openTableName } from "./open-name.ts";
 import { circlesOf, OpenTables } from "./open-tables.ts";
 import { parseStoredCircleTable } from "./stored-name.ts";
@@ -29,7 +31,8 @@ export async function readForPeople<Request extends { readonly table: string }, 
   try {
     const table = openTableName({ address, name, rule, plainFields });
     const query = tables.storedQuery({ ...request, table });
-    return await method(tables.contextFor(context), query);
+    const cached = cachedWithCircleGraphs(context.cached, storedRelations(context.read, request));
+    return await method({ ...tables.contextFor(context), cached }, query);
   } catch (error) {
     throw tables.reworded(error);
   }

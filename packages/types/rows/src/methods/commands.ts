@@ -5,14 +5,20 @@
  * People mistype names, and a node knows no schema. So these methods accept only the tables and fields that rows
  * already have, unless the request has `new`. Each edits a *draft* of its row in memory, and submits the difference as
  * one write.
+ *
+ * They follow the stored relations, as the app does: a delete hides the rows below it, and a hidden row counts as deleted.
  */
 import { LatticeError } from "@lattice/model";
+import { Change, Change_Kind } from "../gen/lattice/rows/v1/rows.ts";
 import type * as v1 from "../gen/lattice/rows/v1/rows.ts";
+import { assertNotHidden, hidingParentOf, relationsFor, withHiddenOf } from "../parents/stored-relations.ts";
 import type { RowName } from "../state/keys.ts";
 import { contentsOf } from "../write/contents.ts";
 import { erasedError, isErased } from "../write/erased.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { submitDrafts, type Context } from "../write/submit.ts";
+import { whenLinked } from "../write/when-linked.ts";
+import { draftsOf } from "../write/write.ts";
 import { assertKnownTable, assertTable } from "./known-names.ts";
 import { freshId, parseRowInput, storedId, type RowInput } from "./row-input.ts";
 import { versionOf } from "./row-version.ts";
@@ -61,16 +67,33 @@ export async function attach(context: Context, request: v1.AttachRequest): Promi
   return await update(context, { ...request, fields: "", unset: [], files });
 }
 
-/** The method `Delete`. Deleting a row again does nothing, but one that was never written is an error. */
+/**
+ * The method `Delete`. Deleting a row again only hides its orphans, but one that was never written is an error. A hidden
+ * row stays as it is, so that it returns with its parent.
+ */
 export async function remove(context: Context, request: v1.DeleteRequest): Promise<v1.DeleteReply> {
   assertKnownTable(context.read, request.table);
-  return await changeRow(context, request, (draft) => {
-    if (!draft.isDeleted) draft.assertExists();
-    const { ifVersion } = request;
-    if (draft.exists && ifVersion !== undefined && ifVersion !== versionOf(context.read, draft.stored))
-      throw new LatticeError("conflict", `${draft.label} has changed, and is not deleted: read it again`);
-    draft.delete();
+  const { table, id, ifVersion } = request;
+  const deletion = (): v1.WriteRequest => ({
+    changes: [Change.create({ kind: Change_Kind.DELETE, table, id })],
+    relations: [...relationsFor(context, { table })],
   });
+  const plan = (): RowDraft[] => {
+    const draft = new RowDraft(context.read, { table, id });
+    if (!draft.isDeleted) draft.assertExists();
+    // A caller with a version means the row that it has read, and not the orphans of somebody else's delete.
+    const isGone = draft.exists
+      ? hidingParentOf(context, draft.stored) !== undefined
+      : ifVersion !== undefined;
+    if (isGone) return [];
+    if (ifVersion !== undefined && ifVersion !== versionOf(context.read, draft.stored))
+      throw new LatticeError("conflict", `${draft.label} has changed, and is not deleted: read it again`);
+    return draftsOf(context, deletion());
+  };
+  await withHiddenOf(context, { table }, () =>
+    whenLinked(context, deletion(), () => submitDrafts(context, plan)),
+  );
+  return {};
 }
 
 /**
@@ -95,11 +118,13 @@ export async function restore(context: Context, request: v1.RestoreRequest): Pro
  * the empty reply.
  */
 async function changeRow(context: Context, name: RowName, edit: (draft: RowDraft) => void): Promise<object> {
-  await submitDrafts(context, () => {
+  const plan = (): RowDraft[] => {
     const draft = new RowDraft(context.read, name);
+    assertNotHidden(context, name);
     edit(draft);
     return [draft];
-  });
+  };
+  await withHiddenOf(context, { table: name.table }, () => submitDrafts(context, plan));
   return {};
 }
 

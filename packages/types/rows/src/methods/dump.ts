@@ -14,6 +14,7 @@ import type { QueryContext, StateReader } from "@lattice/store";
 import type { DumpReply, DumpRequest, RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import type { JsonObject } from "../json.ts";
 import { BATCH_ROW_COUNT_MAX, REPLY_BYTES_MAX, TEXTS_BYTES_MAX } from "../limits.ts";
+import { hiddenIds } from "../parents/stored-relations.ts";
 import { selectRows } from "../select/select.ts";
 import { selectionOf, type Selection } from "../select/selection.ts";
 import { kindsOf } from "../state/catalog.ts";
@@ -53,10 +54,11 @@ export async function dump(
   // The node must parse `like` again for each page, so only its size ends such a page.
   const selection = selectionOf({ table, where, limit: like === undefined ? BATCH_ROW_COUNT_MAX : 0 });
   const after = cursor.length === 0 ? undefined : decodeCursor(read, selection, cursor);
+  const hidden = await hiddenIds(context, { table });
   if (like === undefined)
-    return await pageOf(read, selectRows(context, { ...selection, after }), { selection, versions });
+    return await pageOf(read, selectRows(context, { ...selection, after, hidden }), { selection, versions });
 
-  const scan = new LikenessScan(context, table, like);
+  const scan = new LikenessScan(context, { table, hidden }, like);
   const page = await pageOf(read, scan.rowsAfter(after?.("id") as string | undefined), {
     selection,
     versions,

@@ -31,9 +31,16 @@ interface Column {
   readonly keys: ReadonlySet<string>;
 }
 
+interface ScannedTable {
+  readonly table: string;
+  /** The ids of the rows that count as deleted because a parent row is. */
+  readonly hidden: ReadonlySet<string>;
+}
+
 export class LikenessScan {
   readonly #context: QueryContext<RowsOp>;
   readonly #table: string;
+  readonly #hidden: ReadonlySet<string>;
   readonly #prefixLength: number;
   readonly #endings: ReadonlySet<string>;
   readonly #endingLengths: readonly number[];
@@ -44,9 +51,10 @@ export class LikenessScan {
   /** The deleted rows that the scan has passed, if their ids have one of the endings. */
   readonly deletedIds: string[] = [];
 
-  constructor(context: QueryContext<RowsOp>, table: string, like: Likeness) {
+  constructor(context: QueryContext<RowsOp>, { table, hidden }: ScannedTable, like: Likeness) {
     this.#context = context;
     this.#table = table;
+    this.#hidden = hidden;
     this.#prefixLength = like.prefixLength;
     this.#endings = new Set(like.idEndings.filter(({ length }) => length <= ID_BYTES_MAX));
     this.#endingLengths = [...new Set(Array.from(this.#endings, ({ length }) => length))];
@@ -94,7 +102,7 @@ export class LikenessScan {
     const found: string[] = [];
     for (const row of rows) {
       const { id } = row;
-      if (!row.exists) {
+      if (!row.exists || this.#hidden.has(id)) {
         if (this.#hasEnding(id)) this.deletedIds.push(id);
         continue;
       }

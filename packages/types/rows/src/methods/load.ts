@@ -11,6 +11,8 @@ import type { LoadedRows, LoadReply, LoadRequest, RowWrite } from "../gen/lattic
 import type { JsonObject } from "../json.ts";
 import { BATCH_ROW_COUNT_MAX, SHOWN_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "../limits.ts";
 import { checkStoredName } from "../names.ts";
+import { isHidden, type Hidden } from "../parents/hidden-rows.ts";
+import { assertNotHidden, withHiddenOf } from "../parents/stored-relations.ts";
 import type { Json } from "../query.ts";
 import { contentsOf } from "../write/contents.ts";
 import { RowDraft } from "../write/row-draft.ts";
@@ -114,10 +116,14 @@ class Loader {
     const shown: LoadedRows = { inserted: [], updated: [] };
     const skipped: string[] = [];
     let doneCount = 0;
+    const runBatch = async (hidden: Hidden): Promise<Batch> => {
+      const batch = this.#planBatch(doneCount, shown, hidden);
+      if (pass === "write" && batch.writes.length > 0) await this.#context.submit(opOf(batch.writes));
+      return batch;
+    };
     while (doneCount < this.#rows.length) {
       try {
-        const { writes, counts, skippedIds } = this.#planBatch(doneCount, shown);
-        if (pass === "write" && writes.length > 0) await this.#context.submit(opOf(writes));
+        const { counts, skippedIds } = await withHiddenOf(this.#context, { table: this.#table }, runBatch);
         skipped.push(...skippedIds);
         total.inserted += counts.inserted;
         total.updated += counts.updated;
@@ -138,14 +144,14 @@ class Loader {
    * Plans as many rows as fit into one write. That is at least one, because `#planRow` refuses a larger row. It adds the
    * first rows to `shown`.
    */
-  #planBatch(start: number, shown: LoadedRows): Batch {
+  #planBatch(start: number, shown: LoadedRows, hidden: Hidden): Batch {
     const writes: RowWrite[] = [];
     const counts: LoadReply = { inserted: 0, updated: 0, unchanged: 0 };
     const skippedIds: string[] = [];
     const end = Math.min(this.#rows.length, start + BATCH_ROW_COUNT_MAX);
     let bytes = 0;
     for (let index = start; index < end; index++) {
-      const write = withRowNumber(index, () => this.#planRow(index));
+      const write = withRowNumber(index, () => this.#planRow(index, hidden));
       if (write === "skipped") skippedIds.push(this.#rows[index]!.id);
       if (write === undefined || write === "skipped") {
         counts.unchanged += 1;
@@ -172,9 +178,10 @@ class Loader {
   }
 
   /** Returns undefined if the row has these values already. */
-  #planRow(index: number): RowWrite | "skipped" | undefined {
+  #planRow(index: number, hidden: Hidden): RowWrite | "skipped" | undefined {
     const { id, createdMs, version, ...given } = this.#rows[index]!;
     const draft = new RowDraft(this.#context.read, { table: this.#table, id });
+    if (isHidden(hidden, draft.stored)) assertNotHidden(this.#context, draft.stored);
     if (!draft.exists) draft.insert(createdMs);
     this.#editor.edit(draft, { ...given, values: withoutShownVersions(draft, given) });
 

@@ -3,7 +3,7 @@
  * rows.
  *
  * A node knows no schema. So the methods for people refuse tables and fields that no row has, which are probably
- * mistyped.
+ * mistyped. They leave out the rows that a deleted parent hides, as the app does.
  *
  * A list comes in pages. `next` is the cursor for the following page, and is empty after the last. `partial` says that
  * a page has ended before its limit, because of its size or the work.
@@ -24,6 +24,9 @@ import {
 import { checkFieldName, checkRowId, isCircleTable } from "../names.ts";
 import { markLanguage } from "../order-term.ts";
 import { withoutHidden } from "../parents/hidden.ts";
+import { isHidden, type Hidden } from "../parents/hidden-rows.ts";
+import { RELATIONS_TABLE } from "../parents/relation-rows.ts";
+import { assertNotHidden, hiddenIds, idsIn, withHiddenOf } from "../parents/stored-relations.ts";
 import { countRows, selectRows } from "../select/select.ts";
 import { selectionOf } from "../select/selection.ts";
 import { fieldsOf, rowCount, tableNames } from "../state/catalog.ts";
@@ -43,9 +46,9 @@ type Context = QueryContext<v1.RowsOp>;
 
 /**
  * An import of CSV notes the order of its columns in `$columns`, and an app notes in `$read` how far a person has read.
- * They are internal, so `tables` lists them only if the request has a prefix that matches them.
+ * These and the stored relations are internal, so `tables` lists them only if the request has a prefix that matches them.
  */
-const INTERNAL_TABLES: readonly string[] = ["$columns", "$read"];
+const INTERNAL_TABLES: readonly string[] = ["$columns", "$read", RELATIONS_TABLE];
 /** After this size, the further tables of a reply come without their fields. */
 const TABLE_FIELDS_BYTES_MAX = 2 * REPLY_BYTES_MAX;
 
@@ -65,7 +68,12 @@ const KEY_BYTES_MAX = 1024;
 /** `conflicts` does not pause, so a page ends after this much work. */
 const CONFLICTS_COST_MAX = 4 * TURN_COST_MAX;
 
-export function tables({ read }: Context, { prefix }: v1.TablesRequest): v1.TablesReply {
+/** The counts of a circle's tables include hidden rows, because a list of all circles cannot link each. */
+export function tables(context: Context, request: v1.TablesRequest): Promise<v1.TablesReply> {
+  return withHiddenOf(context, { table: "" }, (hidden) => listTables(context, request, hidden));
+}
+
+function listTables({ read }: Context, { prefix }: v1.TablesRequest, hidden: Hidden): v1.TablesReply {
   // People write a table's write rule after "@", but the stored name has another character there. So the search uses
   // only the part before it, and the loop compares the whole prefix.
   const storedPrefix = prefix.split("@")[0]!;
@@ -77,9 +85,11 @@ export function tables({ read }: Context, { prefix }: v1.TablesRequest): v1.Tabl
   for (const table of candidates) {
     const name = typedTableName(read, table);
     if (!name.startsWith(prefix) || (INTERNAL_TABLES.includes(table) && prefix === "")) continue;
+    const shownCount = rowCount(read, table) - idsIn(hidden, table).size;
+    if (shownCount === 0) continue;
     const ownFields = bytes > TABLE_FIELDS_BYTES_MAX ? [] : fieldsOf(read, table);
     bytes += ownFields.length * ENTRY_WEIGHT;
-    listed.push({ name, count: rowCount(read, table), fields: ownFields });
+    listed.push({ name, count: shownCount, fields: ownFields });
   }
   return { tables: listed };
 }
@@ -98,12 +108,13 @@ export async function list(context: Context, request: v1.ListRequest): Promise<v
   const selection = selectionOf({ ...request, orderBy, limit: pageSize(request.limit) });
   assertSelectable(read, selection);
   const after = request.cursor.length === 0 ? undefined : decodeCursor(read, selection, request.cursor);
+  const hidden = await hiddenIds(context, request);
 
   const rows: v1.Row[] = [];
   let last: StoredRow | undefined;
   let bytes = 0;
   // The search goes on beyond the limit. So a page gets a cursor only if a further row exists.
-  for await (const row of selectRows(context, { ...selection, after })) {
+  for await (const row of selectRows(context, { ...selection, after, hidden })) {
     if (rows.length === selection.limit)
       return { rows, next: encodeCursor(last!, selection), partial: false };
 
@@ -121,22 +132,31 @@ export async function list(context: Context, request: v1.ListRequest): Promise<v
   return { rows, next: NO_BYTES, partial: false };
 }
 
-export async function get({ read }: Context, request: v1.GetRequest): Promise<v1.GetReply> {
+export async function get(context: Context, request: v1.GetRequest): Promise<v1.GetReply> {
+  const { read } = context;
   assertTable(read, request.table);
   checkRowId(request.id);
-  const row = new StoredRow(read, request);
-  if (!row.exists) return {};
-  const { message } = await plainRow(read, row);
-  return { row: message };
+  return await withHiddenOf(context, request, async (hidden) => {
+    const row = new StoredRow(read, request);
+    if (!row.exists || isHidden(hidden, row)) return {};
+    const { message } = await plainRow(read, row);
+    return { row: message };
+  });
 }
 
 /** Returns the reference to the file in a field. The caller gets the content with that. */
-export function download({ read }: Context, { table, id, field }: v1.DownloadRequest): v1.DownloadReply {
+export function download(context: Context, request: v1.DownloadRequest): Promise<v1.DownloadReply> {
+  return withHiddenOf(context, request, () => fileIn(context, request));
+}
+
+function fileIn(context: Context, { table, id, field }: v1.DownloadRequest): v1.DownloadReply {
+  const { read } = context;
   assertTable(read, table);
   checkFieldName(field);
   // Nothing is written. The draft only gives the same errors for a missing row as the commands do.
   const draft = new RowDraft(read, { table, id });
   draft.assertExists();
+  assertNotHidden(context, { table, id });
   assertField(read, table, { field });
 
   const content = draft.content(field);
@@ -152,8 +172,11 @@ export async function count(context: Context, request: v1.CountRequest): Promise
   const isFromPerson = request.defaults === "";
   const table = isFromPerson ? storedTableName(context.read, request.table) : request.table;
   const selection = selectionOf({ ...request, table });
-  if (isFromPerson) assertSelectable(context.read, selection);
-  return { count: await countRows(context, selection) };
+  if (!isFromPerson) return { count: await countRows(context, selection) };
+  assertSelectable(context.read, selection);
+  return await withHiddenOf(context, { table }, async (hidden) => ({
+    count: await countRows(context, { ...selection, hidden: idsIn(hidden, table) }),
+  }));
 }
 
 /** For apps. It leaves out the rows that a deleted parent row hides. */
@@ -162,19 +185,23 @@ export async function countRelated(context: Context, request: v1.TotalsRequest):
   return { count: await countRows(context, selection) };
 }
 
+/** Lists the fields that have different concurrent values, in one table or, without a name, in all. */
+export function conflicts(context: Context, request: v1.ConflictsRequest): Promise<v1.ConflictsReply> {
+  if (request.table !== "") assertTable(context.read, request.table);
+  return withHiddenOf(context, request, (hidden) => listConflicts(context, request, hidden));
+}
+
 /**
- * Lists the fields that have different concurrent values, in one table or, without a name, in all.
- *
- * It walks an index of all *cells* with concurrent writes. A cell is a field, an element of a set, or a fact such as
+ * Walks an index of all *cells* with concurrent writes. A cell is a field, an element of a set, or a fact such as
  * whether the row exists. The key of a field there is `table 0 id 0 "f" field`, with `0` for a zero byte. Many entries
  * are not conflicts for a reader: other kinds of cells, equal values, deleted rows, and fields that a set of the same
  * name hides. The reply's `conflicted` makes the command print how to end a conflict.
  */
-export function conflicts(
+function listConflicts(
   { read }: Context,
   { table: wantedTable, limit, cursor }: v1.ConflictsRequest,
+  hidden: Hidden,
 ): v1.ConflictsReply {
-  if (wantedTable !== "") assertTable(read, wantedTable);
   const range = rangeOfConflicts(wantedTable, cursor);
   const registers = readCells(read);
 
@@ -191,6 +218,8 @@ export function conflicts(
     const [table = "", id = "", cell = ""] = decodeUtf8(key).split("\0");
     // Sealed values differ even if they are equal, and only an app can end their conflict.
     if (wantedTable === "" && isCircleTable(table)) continue;
+    // Each admin's app writes the relations that it knows, so their conflicts are not for people.
+    if ((wantedTable === "" && table === RELATIONS_TABLE) || isHidden(hidden, { table, id })) continue;
     if (cell[0] !== FIELD || readRegister(registers, key)?.conflicted !== true) continue;
 
     // The keys of a row are neighbours, so each row is read once.

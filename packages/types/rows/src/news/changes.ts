@@ -18,6 +18,7 @@ import { assertNoOtherRule } from "../methods/known-names.ts";
 import { checkStoredName } from "../names.ts";
 import { withHidden } from "../parents/hidden.ts";
 import type { Hidden } from "../parents/hidden-rows.ts";
+import { idsIn, withHiddenOf } from "../parents/stored-relations.ts";
 import { isKnownTable } from "../state/catalog.ts";
 import { clocksOf, deviceOf, type Clocks } from "./clocks.ts";
 import {
@@ -31,7 +32,6 @@ import {
 } from "./feed-cursor.ts";
 import { FeedStep, type StepPlan } from "./feed-step.ts";
 
-const NO_IDS: ReadonlySet<string> = new Set();
 /** Any member can cause a reset with one tiny write. So after each, a stream rests before it scans again. */
 const REST_MS_PER_ROW = 1;
 const REST_MS_MAX = 60_000;
@@ -92,12 +92,12 @@ class Feed {
   /** Scans the table, and then follows it until another scan is needed. */
   async *round(signal: AbortSignal): AsyncGenerator<ChangesEvent, "gap" | "ended"> {
     const context = this.#context;
-    const { relations, follow } = this.#request;
+    const { follow } = this.#request;
     // The subscription begins before its loop. This controller ends it even if the round ends before that loop.
     const subscription = new AbortController();
     try {
       // The subscription, the tracker and the end of the scan must be at one point, so all begin without an `await`.
-      const { updates, tracker, scan } = await withHidden(context, relations, (hidden) => ({
+      const { updates, tracker, scan } = await this.#withHidden((hidden) => ({
         updates: follow ? context.changes(AbortSignal.any([signal, subscription.signal])) : [],
         tracker: new ChangeTracker(context),
         scan: this.#planScan(hidden),
@@ -107,9 +107,7 @@ class Feed {
       for await (const change of updates) {
         if (signal.aborted) break;
         if (change.kind === "gap") return "gap";
-        const plan = await withHidden(context, relations, (hidden) =>
-          this.#planUpdate(hidden, tracker, change),
-        );
+        const plan = await this.#withHidden((hidden) => this.#planUpdate(hidden, tracker, change));
         if (plan === undefined) return "gap";
         yield* this.#run(plan, signal);
       }
@@ -117,6 +115,14 @@ class Feed {
     } finally {
       subscription.abort();
     }
+  }
+
+  /** An app that names relations gets the rows that its queries show, whichever version has stored its own. */
+  #withHidden<Result>(use: (hidden: Hidden) => Result): Promise<Result> {
+    const { table, relations } = this.#request;
+    return relations.length > 0
+      ? withHidden(this.#context, relations, use)
+      : withHiddenOf(this.#context, { table }, use);
   }
 
   #planScan(allHidden: Hidden): StepPlan {
@@ -147,9 +153,9 @@ class Feed {
     return { table, since: this.#cursor!, end, hidden, ids, isReset: false };
   }
 
-  #momentOf({ ids }: Hidden): Moment {
+  #momentOf(allHidden: Hidden): Moment {
     const applied = this.#appliedWrites();
-    const hidden = ids.get(this.#request.table) ?? NO_IDS;
+    const hidden = idsIn(allHidden, this.#request.table);
     const hiddenDigest =
       hidden === this.#moment?.hidden
         ? this.#moment.hiddenDigest

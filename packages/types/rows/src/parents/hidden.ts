@@ -2,9 +2,8 @@
  * Finds the rows that deleted parents hide, for queries, streams and copies. A *relation* says that a field holds the
  * id of a parent row. Deleting a parent writes only that row, and readers then treat the rows below it as deleted too.
  *
- * The reader names the relations in each request. If they were stored, any writer could add one, and so hide rows that
- * a table's write rule forbids it to delete. For each list of relations, the store keeps a `RowGraph` in memory, which
- * does the work.
+ * An app names the relations in each request, and other programs get the stored ones; see stored-relations.ts. For each
+ * list of relations, the store keeps a `RowGraph` in memory, which does the work.
  */
 import { LatticeError } from "@lattice/model";
 import type { Cache, QueryContext, StateReader } from "@lattice/store";
@@ -67,16 +66,17 @@ export function withoutHidden(
 
 /**
  * Finds the hidden rows, with pauses, and passes them to `use`. It takes a callback so that no `await`, and so no
- * write, comes between the result and its use.
+ * write, comes between the result and its use. Relations that can change during a pause come from a function.
  */
 export async function withHidden<Result>(
   context: Context,
-  relations: readonly Relation[],
+  given: readonly Relation[] | (() => readonly Relation[]),
   use: (hidden: Hidden) => Result | Promise<Result>,
 ): Promise<Result> {
-  if (relations.length === 0) return await use(NOTHING_HIDDEN);
   const startedGraphs = new Set<RowGraph>();
   for (;;) {
+    const relations = typeof given === "function" ? given() : given;
+    if (relations.length === 0) return await use(NOTHING_HIDDEN);
     const graph = graphOf(context, relations);
     const hidden = graph.hidden();
     if (hidden !== undefined) return await use(hidden);
@@ -86,20 +86,17 @@ export async function withHidden<Result>(
   }
 }
 
-/**
- * Finds the hidden rows for a copy of the store, which has the relations as JSON. It neither pauses nor keeps the
- * graph.
- */
-export function hiddenIn(read: StateReader, relationsJson: string): Hidden {
-  const relations = parseJson(relationsJson, "the relations");
+/** Finds the hidden rows for a copy of the store. It neither pauses nor keeps the graph. */
+export function hiddenIn(read: StateReader, relations: readonly Relation[]): Hidden {
+  return new RowGraph(read, checked(relations)).hiddenAtOnce();
+}
+
+/** An app gives a copy its relations as JSON. */
+export function parseRelations(json: string): readonly Relation[] {
+  const relations = parseJson(json, "the relations");
   if (!Array.isArray(relations) || !relations.every(isObject))
     throw new LatticeError("invalid-argument", "the relations must be an array of objects");
-  const graph = new RowGraph(read, checked(relations as unknown as Relation[]));
-  // Each call does a part of the work, and returns undefined until all is done.
-  for (;;) {
-    const hidden = graph.hidden();
-    if (hidden !== undefined) return hidden;
-  }
+  return checked(relations as unknown as Relation[]);
 }
 
 /**

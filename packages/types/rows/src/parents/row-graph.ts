@@ -50,8 +50,8 @@ const RECENT_COUNT_MAX = 4;
 const LINK_COST_FACTOR = 2;
 
 export class RowGraph {
+  readonly relations: readonly Relation[];
   readonly #read: StateReader;
-  readonly #relations: readonly Relation[];
   /**
    * By table and id. It has exactly the tables that the relations name. A vertex is never removed, even if its row is
    * deleted.
@@ -79,7 +79,7 @@ export class RowGraph {
     this.#loaded = loaded;
     if (loaded !== undefined) this.recent.push(loaded.hidden);
     this.#read = read;
-    this.#relations = relations;
+    this.relations = relations;
     for (const { table, parent } of relations) {
       this.#vertices.set(parent, new Map());
       this.#vertices.set(table, new Map());
@@ -95,7 +95,7 @@ export class RowGraph {
   /** Returns undefined when it is time for a pause. The next call goes on. */
   hidden(): Hidden | undefined {
     if (this.#loaded !== undefined) {
-      const isCurrent = this.#loaded.outlasts(this.#touched, this.#read, this.#relations);
+      const isCurrent = this.#loaded.outlasts(this.#touched, this.#read, this.relations);
       if (isCurrent === undefined) return undefined;
       if (isCurrent) return this.#loaded.hidden;
     }
@@ -105,6 +105,14 @@ export class RowGraph {
     if (haveCyclesChanged) this.#hidden = undefined;
     this.#hidden ??= this.#findHidden();
     return this.#hidden;
+  }
+
+  /** Like `hidden`, for a caller that cannot pause. */
+  hiddenAtOnce(): Hidden {
+    for (;;) {
+      const hidden = this.hidden();
+      if (hidden !== undefined) return hidden;
+    }
   }
 
   /** Returns the last result, if it is still right for all rows but the touched ones. */
@@ -166,7 +174,7 @@ export class RowGraph {
     const formerParents = vertex.parents;
     vertex.exists = row.exists;
     vertex.writes = undefined;
-    vertex.parents = parentsOf(row, vertex.table, this.#relations).map((name) => this.#vertex(name));
+    vertex.parents = parentsOf(row, vertex.table, this.relations).map((name) => this.#vertex(name));
 
     const hasMoved =
       vertex.parents.length !== formerParents.length ||

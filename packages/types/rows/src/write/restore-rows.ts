@@ -12,6 +12,7 @@ import { PART_BYTES_MAX } from "@lattice/yjs/internal";
 import type { RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "../limits.ts";
 import { isCircleTable } from "../names.ts";
+import { RELATIONS_TABLE } from "../parents/relation-rows.ts";
 import { shownName, splitName } from "../rules.ts";
 import { isFile, REMOVED } from "../state/content.ts";
 import { rangeUnder, recordKey, rowKey, rowNameOf, type RowName } from "../state/keys.ts";
@@ -228,8 +229,10 @@ function nextRowsOf(
   const [end] = batches.flatMap(({ rest }) => rest?.gt ?? []).sort(compareBytes);
 
   const nameByKey = new Map<string, RowName>();
+  // The stored relations describe today's app, so they do not go back with the rows.
   for (const { rows } of batches)
-    for (const { table, id } of rows) nameByKey.set(rowKey({ table, id }), { table, id });
+    for (const { table, id } of rows)
+      if (table !== RELATIONS_TABLE) nameByKey.set(rowKey({ table, id }), { table, id });
   const names = Array.from(nameByKey.values(), (name) => ({ name, key: recordKey(name) }))
     .filter(({ key }) => end === undefined || compareBytes(key, end) <= 0)
     .sort((a, b) => compareBytes(a.key, b.key))

@@ -5,6 +5,7 @@
 import type { RestoredItem, RevertTask } from "@lattice/store";
 import type { RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX } from "../limits.ts";
+import { RELATIONS_TABLE } from "../parents/relation-rows.ts";
 import { rowKey, type RowName } from "../state/keys.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { hasTexts } from "../text/document-name.ts";
@@ -28,7 +29,9 @@ export async function* revertRows(
 ): AsyncIterable<RestoredItem[]> {
   const rows = new Map<string, WrittenRow>();
   for (const { id, author, payload } of given.ops) {
-    for (const row of payload.rows) writtenRow(rows, row).writes.push({ id, author, row });
+    // Without its relation, a hidden row would come back.
+    for (const row of payload.rows)
+      if (row.table !== RELATIONS_TABLE) writtenRow(rows, row).writes.push({ id, author, row });
     // The caller pauses at each report.
     yield [];
   }

@@ -20,7 +20,7 @@ import type { CellWrite, FileField, RowWrite, TextWrite } from "../gen/lattice/r
 import { ROW_BYTES_MAX, ROW_ENTRY_COUNT_MAX } from "../limits.ts";
 import { checkRowId, checkStoredName, isCircleTable, notForCirclesError } from "../names.ts";
 import type { Json } from "../query.ts";
-import { hasRule, shownName } from "../rules.ts";
+import { hasRule, labelOf, shownName } from "../rules.ts";
 import { readCells } from "../state/cells.ts";
 import { isElement } from "../state/check-op.ts";
 import {
@@ -121,7 +121,7 @@ export class RowDraft {
 
   /** Names the row in errors. */
   get label(): string {
-    return `the row "${this.stored.id}" of "${shownName(this.stored.table)}"`;
+    return labelOf(this.stored);
   }
 
   assertExists(): void {

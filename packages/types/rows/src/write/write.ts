@@ -60,7 +60,7 @@ export async function write(
 }
 
 /** A row that is spared can make a delete of its parent spare that too. So this repeats until no further one is. */
-function draftsOf(context: Context, { changes, relations }: WriteRequest): RowDraft[] {
+export function draftsOf(context: Context, { changes, relations }: WriteRequest): RowDraft[] {
   for (let remaining = changes; ;) {
     const transaction = new Transaction(context, relations);
     const drafts = transaction.run(remaining);

@@ -49,7 +49,7 @@ async function start(directory: string) {
         return orphans.map(({ row, parentId }) => [row!.id, parentId]);
       return [];
     },
-    afterScan: () => hiddenIn({ table: (name) => state.table(`app/${name}`) }, JSON.stringify(relations)),
+    afterScan: () => hiddenIn({ table: (name) => state.table(`app/${name}`) }, relations),
   };
 }
 

@@ -26,7 +26,7 @@ export interface TablesRequest {
  */
 export interface TablesReply {
     /**
-     * Those that have rows. The internal tables `$columns` and `$read`, and those of circles, are listed only with a prefix.
+     * Those that have rows. The internal tables `$columns`, `$read` and `$relations@admins`, and those of circles, are listed only with a prefix.
      *
      * @generated from protobuf field: repeated lattice.rows.v1.Table tables = 1
      */
@@ -126,6 +126,12 @@ export interface ListRequest {
      * @generated from protobuf field: bytes cursor = 5
      */
     cursor: Uint8Array;
+    /**
+     * They count besides the stored ones.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.Relation relations = 6
+     */
+    relations: Relation[];
 }
 /**
  * @generated from protobuf message lattice.rows.v1.ListReply
@@ -810,7 +816,7 @@ export interface ChangesRequest {
      */
     fromNow: boolean;
     /**
-     * As in FollowRequest.
+     * As in FollowRequest. Default: the stored ones.
      *
      * @generated from protobuf field: repeated lattice.rows.v1.Relation relations = 5
      */
@@ -2677,7 +2683,8 @@ class ListRequest$Type extends MessageType<ListRequest> {
             { no: 2, name: "where", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "conditions, such as status=todo or rank.gte=2, or a JSON object", "lattice.options.v1.named": true, "lattice.options.v1.values": "Fields prefix fields.name", "lattice.options.v1.json": "object" } },
             { no: 3, name: "order_by", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "a field to sort by; a - before it reverses the order, and title@en sorts alphabetically in that language", "lattice.options.v1.named": true, "lattice.options.v1.values": "Fields prefix fields.name" } },
             { no: 4, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/, options: { "lattice.options.v1.help": "default: 1000", "lattice.options.v1.named": true } },
-            { no: 5, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } }
+            { no: 5, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } },
+            { no: 6, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation, options: { "lattice.options.v1.help": "for apps: a field whose deleted parent hides its row", "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<ListRequest>): ListRequest {
@@ -2687,6 +2694,7 @@ class ListRequest$Type extends MessageType<ListRequest> {
         message.orderBy = [];
         message.limit = 0;
         message.cursor = new Uint8Array(0);
+        message.relations = [];
         if (value !== undefined)
             reflectionMergePartial<ListRequest>(this, message, value);
         return message;
@@ -2710,6 +2718,9 @@ class ListRequest$Type extends MessageType<ListRequest> {
                     break;
                 case /* bytes cursor */ 5:
                     message.cursor = reader.bytes();
+                    break;
+                case /* repeated lattice.rows.v1.Relation relations */ 6:
+                    message.relations.push(Relation.internalBinaryRead(reader, reader.uint32(), options));
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -2738,6 +2749,9 @@ class ListRequest$Type extends MessageType<ListRequest> {
         /* bytes cursor = 5; */
         if (message.cursor.length)
             writer.tag(5, WireType.LengthDelimited).bytes(message.cursor);
+        /* repeated lattice.rows.v1.Relation relations = 6; */
+        for (let i = 0; i < message.relations.length; i++)
+            Relation.internalBinaryWrite(message.relations[i], writer.tag(6, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
