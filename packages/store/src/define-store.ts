@@ -32,7 +32,14 @@ import type { Ordering } from "./ordering.ts";
 import type { PruningHooks } from "./pruning.ts";
 import type { PastUse } from "./past-use.ts";
 import type { Authority, AuthorRole, Op, Seeing, StateReader, StateTx } from "./state.ts";
-import { branded, type Awaitable, type StoreMethod, type StoreType, type Undo } from "./store-type.ts";
+import {
+  branded,
+  type Awaitable,
+  type StoreMethod,
+  type StoreType,
+  type Undo,
+  type TeamCopy,
+} from "./store-type.ts";
 
 type Reply<T> = T extends object ? PartialReply<T> : never;
 
@@ -104,13 +111,14 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
    * Returns operations that give an empty store this state, for `store copy`. `warn` shows the user a line about what they
    * do not preserve. Without `recreate`, a copy repeats the whole history, deleted data included, and says so. That makes each
    * operation see all earlier ones, so a type with `tracksSeen` cannot be copied without it. Only `core:rows` is ever given
-   * the state of a `target` that has data already, or the `relations` of an app.
+   * the state of a `target` that has data already, or the `relations` of an app. `team` is set if the copy is a team.
    */
   readonly recreate?: (
     read: StateReader,
     warn: (text: string) => void,
     target?: StateReader,
     relations?: string,
+    team?: TeamCopy,
   ) => Iterable<Payload>;
   /** Names the data that `recreate` leaves out, such as "3 rows in circles". A copy then counts as incomplete. */
   readonly notRecreated?: (read: StateReader) => string | undefined;

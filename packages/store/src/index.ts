@@ -67,4 +67,4 @@ export {
   type StateTableReader,
   type StateTx,
 } from "./state.ts";
-export { isStoreType, type StoreMethod, type StoreType } from "./store-type.ts";
+export { isStoreType, type StoreMethod, type StoreType, type TeamCopy } from "./store-type.ts";

@@ -71,6 +71,7 @@ export interface StoreType<Client = unknown> extends PruningHooks<any> {
         warn?: (text: string) => void,
         target?: StateReader,
         relations?: string,
+        team?: TeamCopy,
       ) => Iterable<any>)
     | undefined;
   readonly notRecreated?: ((read: StateReader) => string | undefined) | undefined;
@@ -106,4 +107,12 @@ export function isStoreType(value: unknown): value is StoreType {
 /** Marks a type, so that `isStoreType` recognizes it. */
 export function branded<Client>(type: StoreType<Client>): StoreType<Client> {
   return Object.assign(type, { [BRAND]: CONTRACT });
+}
+
+/** What `recreate` gets for the copy of a whole team, whose only member is the one who copies. */
+export interface TeamCopy {
+  /** The names of the original's present and former people, by their ids in hex. */
+  readonly nameByPerson: ReadonlyMap<string, string>;
+  /** Makes the copy incomplete. `what` continues "the copy lacks", and `remedy` says what the user can do. */
+  readonly lack: (gap: { readonly what: string; readonly remedy: string }) => void;
 }

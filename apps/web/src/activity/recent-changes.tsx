@@ -16,9 +16,9 @@ import { changeName, ChangeSentence } from "./change-sentence.tsx";
 import { oneLinePerWrite } from "./one-line-per-write.ts";
 
 const WRITE_COUNT = 8;
-/** The node also lists the writes of the account and of `$columns` and `$relations`, which are bookkeeping. */
+/** The node also lists the writes of the account and of internal tables such as `$columns`, which are bookkeeping. */
 const READ_COUNT = 40;
-const BOOKKEEPING = /^\$(columns|relations@admins)\//;
+const BOOKKEEPING = /^\$(columns|relations@admins|authors@admins)\//;
 const POLL_MS = 3_000;
 
 export function RecentChanges(): ReactNode {

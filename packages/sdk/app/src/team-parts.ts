@@ -25,6 +25,7 @@ import type { Download } from "./content/stored-file.ts";
 import { Texts } from "./content/texts.ts";
 import { withFileNames } from "./content/with-file-names.ts";
 import { LATE_PREVIEW_MS } from "./limits.ts";
+import { CopiedAuthors } from "./people/copied-authors.ts";
 import { Holders } from "./people/holders.ts";
 import { People } from "./people/people.ts";
 import { keyOf, savedSlice, type SavedPreview } from "./preview/saved-preview.ts";
@@ -151,6 +152,7 @@ export class TeamParts implements TeamStores {
   /** Set from the first call of `close`. */
   #whenClosed: Promise<void> | undefined;
   #closeReason: LatticeError | undefined;
+  readonly #copiedAuthors: CopiedAuthors;
 
   constructor(
     { store, tablesStore }: TeamStores,
@@ -169,6 +171,7 @@ export class TeamParts implements TeamStores {
     const { client } = tablesStore;
     const { closed, people, listeners } = this;
 
+    this.#copiedAuthors = new CopiedAuthors({ client, people, schemas, onChange: () => listeners.notify() });
     const holders = new Holders({
       fileHolders: (files) => tablesStore.fileHolders(files),
       onChange: () => listeners.notify(),
@@ -284,7 +287,8 @@ export class TeamParts implements TeamStores {
 
   /** Resolves when a read that the app awaits would include its earlier writes, and those that a reachable peer had at the start. */
   readonly whenReadable = async (): Promise<void> => {
-    const synced = this.tablesStore.firstSync().catch((error: unknown) => {
+    const named = this.tablesStore.firstSync().then(() => this.#copiedAuthors.whenLoaded());
+    const synced = named.catch((error: unknown) => {
       // The read reports a team that has failed to open.
       if (LatticeError.from(error).details["cause"] === "partial") throw error;
     });

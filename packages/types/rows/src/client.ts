@@ -41,6 +41,7 @@ export { newRowId } from "./row-id.ts";
 export {
   authorIn,
   authorOf,
+  AUTHORS_TABLE,
   authorsId,
   forbiddenText,
   isAuthor,

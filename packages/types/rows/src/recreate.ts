@@ -9,15 +9,16 @@
  * element of a set.
  */
 import { assert, compareBytes, counted } from "@lattice/model";
-import type { StateReader } from "@lattice/store";
+import type { StateReader, TeamCopy } from "@lattice/store";
 import type { CellWrite, RowsOp, RowWrite, TextWrite } from "./gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "./limits.ts";
 import { isCircleTable } from "./names.ts";
 import { hiddenIn, parseRelations } from "./parents/hidden.ts";
 import { isHidden } from "./parents/hidden-rows.ts";
+import { RELATIONS_TABLE } from "./parents/relation-rows.ts";
 import { storedRelations } from "./parents/stored-relations.ts";
-import { shownName } from "./rules.ts";
-import { rowCount, tableNames } from "./state/catalog.ts";
+import { authorIn, AUTHORS_TABLE, shortAuthor, shownName, splitName } from "./rules.ts";
+import { isKnownTable, rowCount, tableNames } from "./state/catalog.ts";
 import { contentFields, fileOf, isFile, PRESENT, REMOVED } from "./state/content.ts";
 import { NO_ELEMENT, rowKey, SEEN_FIELD } from "./state/keys.ts";
 import { allRows } from "./state/scan.ts";
@@ -41,22 +42,56 @@ interface RowInState {
  */
 const PART_BYTES = WRITE_BYTES_MAX / 2;
 
+/** The rows that an app hides would come back in the copy. */
+const UNKNOWN_CASCADES = {
+  what: "the deletes of rows that went with their parents, which only the team's app knows",
+  remedy: "copy the team in its app, or let an admin open the updated app first",
+};
+
 /** Leaves out the rows that deleted parents hide. `relations` is the JSON of an app's, which count besides the stored ones. */
 export function recreate(
   read: StateReader,
   warn: Warn,
   target?: StateReader,
-  relations = "[]",
+  relations?: string,
+  team?: TeamCopy,
 ): Iterable<RowsOp> {
   function* writes(): Iterable<RowWrite> {
-    const hidden = hiddenIn(read, storedRelations(read, { table: "", relations: parseRelations(relations) }));
+    const hidden = hiddenIn(
+      read,
+      storedRelations(read, { table: "", relations: parseRelations(relations ?? "[]") }),
+    );
+    const knowsRelations = relations !== undefined || isKnownTable(read, RELATIONS_TABLE);
+    let hasCascaded = false;
+    const authors = new Set<string | undefined>();
     for (const row of allRows(read)) {
       // A sealed value opens only in this team, and with its author.
-      if (!row.exists || isHidden(hidden, row) || isCircleTable(row.table)) continue;
+      if (isCircleTable(row.table)) continue;
+      hasCascaded ||= !row.exists && row.sets.has(SEEN_FIELD);
+      if (!row.exists || isHidden(hidden, row)) continue;
+      if (splitName(row.table).rule === "author") authors.add(authorIn(row.id));
       yield* writesFor({ read, row }, target, warn);
     }
+    if (team === undefined) return;
+    if (hasCascaded && !knowsRelations) team.lack(UNKNOWN_CASCADES);
+    yield* authorWrites(read, authors, team);
   }
   return inOps(writes());
+}
+
+/** Notes the names of the people who own copied rows, because the copy does not have them as members. */
+function* authorWrites(
+  read: StateReader,
+  authors: ReadonlySet<string | undefined>,
+  { nameByPerson }: TeamCopy,
+): Iterable<RowWrite> {
+  for (const [person, name] of nameByPerson) {
+    const row = new StoredRow(read, { table: AUTHORS_TABLE, id: shortAuthor(person) });
+    // The copy of a copy has that row already.
+    if (!authors.has(row.id) || name === "" || row.exists) continue;
+    const birth = { generation: 0, supersedes: [] };
+    yield { ...emptyWrite(row), birth, cells: [fieldCell("name", JSON.stringify(name))] };
+  }
 }
 
 /** The writes of a row must come one after the other. */

@@ -23,6 +23,9 @@ const RULE_SEPARATOR = "\x1f";
 const AUTHOR_DIGIT_COUNT = 32;
 const AUTHOR_IN_ID = /^[0-9a-f]{32}(?=-)/;
 
+/** The copy of a team notes here the `name` of each author that is not its member. The id is the result of `authorIn`. */
+export const AUTHORS_TABLE: string = storedName("$authors", "admins");
+
 /** The name under which a table is stored. */
 export function storedName(name: string, rule: WriteRule | undefined): string {
   return rule === undefined ? name : name + RULE_SEPARATOR + rule;

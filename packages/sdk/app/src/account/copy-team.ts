@@ -30,7 +30,7 @@ export async function copyTeam(
   const request = { name, token, keeper, phrase, acceptIncomplete, withoutAccount: !isForAccount, signal };
   // A *relation* is a ref that cascades: deleting its parent hides a row. The team may have stored none, if
   // no admin has opened this version of the app. The copy, which has no deleted parents, would then show the hidden rows.
-  const relations = parts.tables.relations.length > 0 ? JSON.stringify(parts.tables.relations) : undefined;
+  const relations = JSON.stringify(parts.tables.relations);
   const { id, warnings } = await parts.store.operations.copyTeam({ ...request, relations });
 
   // The team exists by now, and `signal` no longer cancels the call.

@@ -65,6 +65,10 @@ export class People {
   readonly #personByKey = new Map<string, Person>();
   /** This device. Undefined until the first `update`. */
   #own: MemberInfo | undefined;
+  /** The owners of rows who are not in the list of members, as in a copy of a team. By the start of their id. */
+  readonly #absentAuthors = new Map<string, Person>();
+  /** Is called once for each such author, unless `nameAuthors` has named them. */
+  onUnknownAuthor: (() => void) | undefined;
   #members: readonly Member[] = [];
   #former: readonly Person[] = [];
   #withoutDevice: readonly Person[] = [];
@@ -134,7 +138,28 @@ export class People {
     // The signer comes first, so that a person who has written their own row shows with the device that they have used.
     // If nobody fits, the result is a placeholder.
     const candidates = [signing, ...this.#personByKey.values()];
-    return candidates.find(({ id }) => id.startsWith(namedIdStart)) ?? this.get(namedIdStart);
+    return candidates.find(({ id }) => id.startsWith(namedIdStart)) ?? this.#absentAuthor(namedIdStart);
+  }
+
+  #absentAuthor(id: string): Person {
+    if (!this.#absentAuthors.has(id)) {
+      this.#absentAuthors.set(id, personOf(id, "", { id, name: "", isMe: false }));
+      this.onUnknownAuthor?.();
+    }
+    return this.#absentAuthors.get(id)!;
+  }
+
+  /** Takes the names of authors who are not members, by the start of their id. Returns whether a row may show another. */
+  nameAuthors(nameById: ReadonlyMap<string, string>): boolean {
+    const before = this.#version;
+    for (const [id, name] of nameById) {
+      const known = this.#absentAuthors.get(id);
+      const person = personOf(id, "", { id, name, isMe: false });
+      if (known?.name === person.name) continue;
+      this.#absentAuthors.set(id, person);
+      if (known !== undefined) this.#version += 1;
+    }
+    return this.#version !== before;
   }
 
   /**
@@ -203,7 +228,7 @@ export class People {
       hasChanged = true;
       // If a row object shows a key, `get` has left at least a placeholder for it. So a key without an entry outdates
       // no row.
-      if (known !== undefined) this.#version += 1;
+      if (known !== undefined || this.#absentAuthors.has(shortAuthor(person.id))) this.#version += 1;
     }
     return hasChanged;
   }

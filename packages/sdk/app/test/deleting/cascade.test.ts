@@ -156,6 +156,22 @@ describe("a ref that cascades", () => {
     ]);
   });
 
+  it("leaves the other rows of a copy with the names of their authors", async () => {
+    const { ann, ben, settled } = await scene();
+    await ben.tables.comments.insert({ title: "his", card: "b" });
+    await ben.tables.columns.delete("a");
+    await settled();
+    const names = (rows: readonly { $author: { name: string } }[]) =>
+      rows.map(({ $author }) => $author.name).sort();
+    const copy = await ann.copy({ name: "copy" });
+    onTestFinished(copy.close);
+    await valueWhen(copy.tables.comments.query(), (rows) => names(rows).join() === "ann,ben");
+
+    const second = await copy.copy({ name: "second" });
+    onTestFinished(second.close);
+    expect(names(await second.tables.comments.list())).toEqual(["ann", "ben"]);
+  });
+
   it("names an orphan that fails the schema, although no query has met it", async () => {
     const { ann, ben, settled } = await scene();
     const status = await watched(ann.status);

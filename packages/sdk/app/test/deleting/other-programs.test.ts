@@ -57,9 +57,12 @@ it("are left out of an app's copy before an admin has that app, and by all after
   const copy = await ben.copy({ name: "copy" });
   expect([await listed(ben), await listed(copy)]).toEqual([["a", "b"], ["b"]]);
   await copy.close();
+  const byCommand = { name: "second", withoutAccount: true };
+  await expect(ben.store.operations.copyTeam(byCommand)).rejects.toThrow("copy the team in its app");
 
   await ann.setRole("ben", "admin");
   await until(async () => expect(await listed(ann)).toEqual(["b"]));
+  expect((await ben.store.operations.copyTeam(byCommand)).warnings).toEqual([]);
 });
 
 it("are deleted in each circle", async () => {

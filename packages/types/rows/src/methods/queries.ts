@@ -27,6 +27,7 @@ import { withoutHidden } from "../parents/hidden.ts";
 import { isHidden, type Hidden } from "../parents/hidden-rows.ts";
 import { RELATIONS_TABLE } from "../parents/relation-rows.ts";
 import { assertNotHidden, hiddenIds, idsIn, withHiddenOf } from "../parents/stored-relations.ts";
+import { AUTHORS_TABLE } from "../rules.ts";
 import { countRows, selectRows } from "../select/select.ts";
 import { selectionOf } from "../select/selection.ts";
 import { fieldsOf, rowCount, tableNames } from "../state/catalog.ts";
@@ -46,9 +47,9 @@ type Context = QueryContext<v1.RowsOp>;
 
 /**
  * An import of CSV notes the order of its columns in `$columns`, and an app notes in `$read` how far a person has read.
- * These and the stored relations are internal, so `tables` lists them only if the request has a prefix that matches them.
+ * These, the stored relations and the names of copied authors are internal, so `tables` lists them only if the request has a prefix that matches them.
  */
-const INTERNAL_TABLES: readonly string[] = ["$columns", "$read", RELATIONS_TABLE];
+const INTERNAL_TABLES: readonly string[] = ["$columns", "$read", RELATIONS_TABLE, AUTHORS_TABLE];
 /** After this size, the further tables of a reply come without their fields. */
 const TABLE_FIELDS_BYTES_MAX = 2 * REPLY_BYTES_MAX;
 

@@ -2,6 +2,7 @@
 import { bytesKey, equalBytes, type Intention, type IntentionId } from "@lattice/model";
 import { decodeOps, StepBudget, type Store } from "@lattice/kernel";
 import { cipherOf, stateOf, decodePayload, openPayload } from "@lattice/kernel/internal";
+import type { TeamCopy } from "@lattice/store";
 
 /** Changes a payload on its way into the copy. */
 export type Rewrite = (payload: object) => object;
@@ -17,6 +18,7 @@ export interface StateCopyOptions extends CopyOptions {
   /** Adds only what the target lacks. That happens in one step, because a repetition would skip half a row. */
   readonly merges?: boolean;
   readonly relations?: string | undefined;
+  readonly team?: TeamCopy | undefined;
   readonly warn: (text: string) => void;
 }
 
@@ -34,6 +36,7 @@ export async function copyState(from: Store, to: Store, options: StateCopyOption
     warn,
     merges ? stateOf(to).tables : undefined,
     options.relations,
+    options.team,
   ) as Iterable<object>;
   const { version } = from.history.local.summary();
   const digest = state.digest();

@@ -4,8 +4,8 @@
  * This replaces a store whose history or timestamps are unwanted. Neither can be corrected in place, because other members
  * already have them.
  */
-import { advice, counted, LatticeError, reason, type Reason } from "@lattice/model";
-import { isJsonStoreType } from "@lattice/store";
+import { advice, counted, LatticeError, reason, toHex, type Reason } from "@lattice/model";
+import { isJsonStoreType, type TeamCopy } from "@lattice/store";
 import type { Files } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
 import { blockError, cipherOf } from "@lattice/kernel/internal";
@@ -98,6 +98,8 @@ class Copier {
   readonly #signal: AbortSignal;
   readonly #report = new CopyReport();
   readonly #absentPaths: string[] = [];
+  /** Only for a copy that is a team. */
+  #team: TeamCopy | undefined;
 
   constructor(options: CopierOptions) {
     this.#options = options;
@@ -108,6 +110,7 @@ class Copier {
     const { catalog, factory, nameClashes, name, parent, found, acceptIncomplete = false } = this.#options;
     const entry = catalog.entryOf(from);
     if (entry === undefined) throw new LatticeError("not-found", "the store was deleted");
+    this.#team = found && { nameByPerson: namesOfPeople(from), lack: (gap) => this.#report.lack(gap) };
     const top = { ...this.#survey(entry, from), name, windowMs: this.#windowOfTop(from) };
     this.#report.lackChildren(this.#absentPaths.sort());
     if (this.#options.mayBeStale === true)
@@ -253,7 +256,7 @@ class Copier {
     assertCopyable(from);
     const before = jsonContentOf(from);
     if (from.type.recreate === undefined) await copyHistory(from, to, { signal, rewrite });
-    else await copyState(from, to, { readsAtOnce, relations, warn, signal, rewrite });
+    else await copyState(from, to, { readsAtOnce, relations, team: this.#team, warn, signal, rewrite });
     // Such data may have arrived since the survey.
     this.#report.lackData(path, notRecreatedIn(from));
     const rejectedCount = to.status().poisonCount + (to.type.ordering?.refusedCount(to.state!.tables) ?? 0);
@@ -269,6 +272,11 @@ class Copier {
         remedy: `give ${from.type.type} a recreate that gives the same value for any author, and copy while nobody writes`,
       });
   }
+}
+
+function namesOfPeople({ system }: Store): Map<string, string> {
+  const devices = [...system.members(), ...system.formerMembers()];
+  return new Map(devices.map(({ key }) => [toHex(system.personOf(key)), system.personName(key)]));
 }
 
 function notRecreatedIn({ type, state }: Store): string | undefined {

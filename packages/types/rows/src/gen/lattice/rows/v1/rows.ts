@@ -26,7 +26,7 @@ export interface TablesRequest {
  */
 export interface TablesReply {
     /**
-     * Those that have rows. The internal tables `$columns`, `$read` and `$relations@admins`, and those of circles, are listed only with a prefix.
+     * Those that have rows. The internal tables `$columns`, `$read`, `$relations@admins` and `$authors@admins`, and those of circles, are listed only with a prefix.
      *
      * @generated from protobuf field: repeated lattice.rows.v1.Table tables = 1
      */
