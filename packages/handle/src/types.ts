@@ -39,7 +39,8 @@ export interface StoreStatus {
   readonly unconfirmedCount: number;
   /** The number of files whose content no other member is known to hold. */
   readonly unconfirmedFileCount: number;
-  readonly membership: "member" | "leaving" | "left" | "removed";
+  /** `deleted`: an owner has destroyed the team, so its copy can be neither read nor written. */
+  readonly membership: "member" | "leaving" | "left" | "removed" | "deleted";
   /** Whether the copy stays until it is deleted. A browser must promise that. */
   readonly isPersistent: boolean;
   /** Problems to show to the user, one line each. */
@@ -90,6 +91,8 @@ export interface TeamInfo {
   readonly name: string;
   /** `missing`: it is not on this device. `ended`: it was destroyed, or has removed this device. */
   readonly state: "member" | "missing" | "ended";
+  /** Set if it was destroyed. `app.teams` leaves such a team out, and `account.leave` deletes its copy. */
+  readonly isDeleted?: true;
   /** Undefined unless the state is `member`. */
   readonly role: Role | undefined;
   /** Whether a keeper has all of it, and the account leads there. */
@@ -128,6 +131,8 @@ export interface MemberInfo {
   readonly isRemovable: boolean;
   /** Set if its whole person is out: the key with which `operations.readmit` brings that person back. */
   readonly readmitKey?: string;
+  /** Set with `readmitKey` if the person has left by deleting their account, so that a readmission is refused. */
+  readonly hasDeletedAccount?: true;
 }
 
 export interface PersonInfo {

@@ -347,6 +347,11 @@ export class NodeCore implements AsyncDisposable {
     return this.#parts.account.isRoot(this.#parts.catalog.rootAbove(row)?.row ?? row);
   }
 
+  /** See `Admissions.cannotReturn`. */
+  cannotReturn(root: Store, member: PubKey): boolean {
+    return this.#parts.admissions.cannotReturn(root, member);
+  }
+
   /** The keepers of a store's root. They have no role, but get sessions and count as holders. */
   keepersOf(store: Store): readonly PubKey[] {
     return this.#parts.membership.keepersOf(store);

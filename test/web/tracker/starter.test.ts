@@ -187,6 +187,8 @@ describeInEngines("the starter", ({ open }) => {
     await cara.signIn(words);
     await cara.sees("Your account was deleted");
     await cara.hasTasks();
+    await cara.click("Start again", "Sign out");
+    await cara.sees("Create a team, or open an invite link");
     await cara.tab.close();
   });
 
@@ -282,6 +284,9 @@ describeInEngines("the starter", ({ open }) => {
   it("Ben gives up his copy of a deleted team only after he has confirmed that", async () => {
     await ann.open("Teams", "Delete the team", "Delete for everybody");
     await ann.sees("Create a team, or open an invite link");
+    await ben.sees("An owner has deleted this team");
+    await ben.click("Continue");
+    await ben.hasTeams("Band");
     await ben.open("Account", "I am no longer in Flat");
     await ben.sees("It may be your last");
     await ben.click("Leave and delete my copy");

@@ -1,6 +1,6 @@
 /** The operations that change the roles of people and their devices. */
 import { parseRole, type Store } from "@lattice/kernel";
-import { advice, equalBytes, LatticeError, reason, toHex } from "@lattice/model";
+import { advice, coded, equalBytes, LatticeError, reason, toHex } from "@lattice/model";
 import {
   hasCircles,
   loadRoleChanges,
@@ -107,6 +107,14 @@ export const members: Operations<"members"> = {
       const roles = await rolesOf(node, signal);
       const root = rootOf(node, request);
       const member = findReturner(request.member, root.system);
+      if (node.cannotReturn(root, member)) {
+        const name = root.system.personName(member);
+        const text = reason`${name || "that person"} has deleted their account, and so cannot come back: ${advice("invite", "invite them")} as a new person`;
+        throw new LatticeError(
+          "failed-precondition",
+          coded("member-deleted-account", { member: name }, text),
+        );
+      }
       const role = request.role === "" ? undefined : parseRole(request.role);
       return toRoleReply(root, member, await roles.readmit(root, member, role));
     },

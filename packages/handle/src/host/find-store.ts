@@ -1,7 +1,7 @@
 /** Finds the stores of a device, and says what to do if one is missing or has another type. */
 import { toStore, untilFirstSync } from "@lattice/api/internal";
 import type { Store } from "@lattice/kernel";
-import { idText, LatticeError, reason } from "@lattice/model";
+import { coded, idText, LatticeError, reason, type Reason } from "@lattice/model";
 import type { Entry, NodeCore } from "@lattice/node";
 import type { ChildRequest, Listed } from "../calls.ts";
 import type { StoreInfo } from "../types.ts";
@@ -160,7 +160,7 @@ export function assertType({ row }: Entry, type: string): void {
 }
 
 /** A handle names a store that this device has had. */
-const GONE = "it was deleted or has given way to a joined one, so open it again";
+const GONE = coded("team-closed", {}, "it was deleted or has given way to a joined one, so open it again");
 
 export function openedStore(host: Host, text: string): Store {
   const { node, words } = host;
@@ -179,13 +179,13 @@ export function isForgotten(node: NodeCore, id: string): boolean {
 export function resolve(
   { node, words }: Host,
   text: string,
-  whatToDo: string = "join it with an invite",
+  whatToDo: Reason = "join it with an invite",
 ): Entry {
   try {
     return node.resolve(text);
   } catch (error) {
     if (LatticeError.from(error).code !== "not-found") throw error;
-    throw new LatticeError("not-found", `${words.self} has no store "${text}": ${whatToDo}`, {
+    throw new LatticeError("not-found", reason`${words.self} has no store "${text}": ${whatToDo}`, {
       cause: error,
     });
   }

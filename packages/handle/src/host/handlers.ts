@@ -41,6 +41,7 @@ import { readChunk } from "./read-chunk.ts";
 import { callMethod, streamMethod } from "./store-calls.ts";
 import { statusOf, watchStatus } from "./store-status.ts";
 import { openedData } from "./team-data.ts";
+import { assertNotDeleted } from "./users/explain-end.ts";
 import { forUsers } from "./users/for-users.ts";
 import { untilConfirmed } from "./waits/until-confirmed.ts";
 import { untilSynced } from "./waits/until-synced.ts";
@@ -57,6 +58,7 @@ function plainHandlers(host: Host): Handlers {
   const { node } = host;
   const opened = (store: string): Store => openedStore(host, store);
   const writable = <Request extends { store: string }>(request: Request): Request => {
+    assertNotDeleted(node, opened(request.store));
     assertMember(node, opened(request.store));
     return request;
   };
@@ -139,6 +141,7 @@ function plainHandlers(host: Host): Handlers {
       return infoOf(node, entry);
     }),
     findData: repeatable(async (store, signal) => {
+      assertNotDeleted(node, opened(store));
       const { root, data } = teamOf(node, node.entryOf(opened(store)));
       if (data === root) return undefined;
       const id = await dataId(store);

@@ -4,6 +4,7 @@ import { roleName } from "@lattice/kernel/internal";
 import { advice, coded, equalBytes, LatticeError, reason, toHex, type PubKey } from "@lattice/model";
 import { returningKeyOf, type NodeCore } from "@lattice/node";
 import type { MemberInfo, Role } from "../types.ts";
+import { whyDeleted } from "./users/explain-end.ts";
 
 export function membersOf(node: NodeCore, store: Store): MemberInfo[] {
   const system = node.membersOf(store);
@@ -12,7 +13,7 @@ export function membersOf(node: NodeCore, store: Store): MemberInfo[] {
   const infoOf = ({ key, name }: { key: PubKey; name: string }, role: Role | undefined): MemberInfo => {
     const isMe = equalBytes(key, node.self);
     // A removed device may know of its removal only from a refusal.
-    const isGone = isMe && isOutside(node, store);
+    const isGone = isMe && (isOutside(node, store) || whyDeleted(node, store) !== undefined);
     const person = system.personOf(key);
     return {
       key: toHex(key),
@@ -39,7 +40,11 @@ export function membersOf(node: NodeCore, store: Store): MemberInfo[] {
       .map((member) => infoOf(member, roleName(member.role) as Role)),
     ...system.formerMembers().map((member) => {
       const key = returningKeyOf(system, member.key);
-      return { ...infoOf(member, undefined), ...(key && { readmitKey: toHex(key) }) };
+      return {
+        ...infoOf(member, undefined),
+        ...(key && { readmitKey: toHex(key) }),
+        ...(key && node.cannotReturn(root, key) && { hasDeletedAccount: true as const }),
+      };
     }),
   ];
 }

@@ -18,6 +18,7 @@ import { problemIn } from "../problem-of.ts";
 import { openedStore } from "./find-store.ts";
 import type { Host } from "./host.ts";
 import { assertMember } from "./members.ts";
+import { explainEnd } from "./users/explain-end.ts";
 
 /** Leaving twice does no harm, and a removal is checked when its target is known. */
 const OPEN_TO_OUTSIDERS = new Set<OperationName>(["leave", "revoke", "revokeDevice", "removeKeeper"]);
@@ -51,7 +52,11 @@ export function operateOn(host: Host): Operate {
       pageCanDial,
       assertMayRemove,
     };
-    return plain(await runOperation(node, { name, request }, caller), "") as never;
+    try {
+      return plain(await runOperation(node, { name, request }, caller), "") as never;
+    } catch (error) {
+      throw opened === undefined ? error : explainEnd(node, opened, error);
+    }
   };
 }
 

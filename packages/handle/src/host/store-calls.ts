@@ -7,6 +7,7 @@ import type { MethodCall, StreamEvent } from "../calls.ts";
 import type { Host } from "./host.ts";
 import { assertMember } from "./members.ts";
 import { openedData } from "./team-data.ts";
+import { explainEnd } from "./users/explain-end.ts";
 
 const NONE = new Uint8Array(0);
 
@@ -14,7 +15,9 @@ export async function callMethod(host: Host, request: MethodCall, signal: AbortS
   const { node } = host;
   const store = await openedData(host, request.store);
   if (checkedMethod(host, store, request).kind === "command") assertMember(node, store);
-  const { message } = await call(node, { stale: false, resume: NONE, ...request }, signal);
+  const { message } = await call(node, { stale: false, resume: NONE, ...request }, signal).catch(
+    (error: unknown) => Promise.reject(explainEnd(node, store, error)),
+  );
   // The caller has its first answer, so the other stores may open.
   node.noteAnswer();
   return message;
@@ -48,7 +51,7 @@ export async function* streamMethod(
         resume = NONE;
         continue;
       }
-      if (store.isOpen) throw error;
+      if (store.isOpen) throw explainEnd(node, store, error);
       failure = error;
     }
     if (store.isOpen || signal.aborted) return;

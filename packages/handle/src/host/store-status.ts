@@ -8,6 +8,7 @@ import { problemIn, reasonIn } from "../problem-of.ts";
 import type { StoreStatus } from "../types.ts";
 import type { Host } from "./host.ts";
 import { RecentWarnings } from "./recent-warnings.ts";
+import { whyDeleted } from "./users/explain-end.ts";
 import { watch } from "./watches/watch.ts";
 
 export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
@@ -42,7 +43,12 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
     ),
     ...(host.warnings ?? []),
   ].flatMap((said) => (codeIn(said)?.code === "file-too-large" ? unfit : [said]));
-  const warnings = [...new Map(all.map((said) => [say(said), said])).values()].filter((said) => said !== "");
+  const deleted = whyDeleted(node, store);
+  // Nothing else about a deleted team needs the user's attention.
+  const current = deleted === undefined ? all : [deleted];
+  const warnings = [...new Map(current.map((said) => [say(said), said])).values()].filter(
+    (said) => said !== "",
+  );
   const problems = warnings.filter((said) => typeof said !== "string").map((said) => problemIn(said));
   return {
     isOnline: node.livePeers(store).length > 0,
@@ -50,7 +56,7 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
     ...(parts.some(({ isFetching }) => isFetching) && { isFetching: true }),
     unconfirmedCount,
     unconfirmedFileCount: onlyHereFileCount,
-    membership: node.departures.stateOf(store)?.kind ?? "member",
+    membership: deleted === undefined ? (node.departures.stateOf(store)?.kind ?? "member") : "deleted",
     isPersistent,
     warnings: warnings.map((said) => say(said)),
     ...(problems.length > 0 && { problems }),

@@ -136,9 +136,9 @@ export function writeCut(
 
 export async function writeStepDown(
   root: Store,
-  { role, nonce }: { role: Role; nonce: Uint8Array },
+  step: Pick<weaver.StepDown, "role" | "nonce" | "deletesAccount">,
 ): Promise<void> {
-  const stepDown = { member: root.author, role, nonce, signature: new Uint8Array(0) };
+  const stepDown = { ...step, member: root.author, signature: new Uint8Array(0) };
   assertEffect(root, await root.submitSystem({ oneofKind: "stepDown", stepDown }));
 }
 

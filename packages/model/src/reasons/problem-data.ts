@@ -24,7 +24,9 @@ export interface ProblemData {
   "device-removed": Nothing;
   "device-retired": { device: string };
   "many-devices": { count: number };
-  "group-link-ended": { member: string };
+  /** Without a `cause`, the member has left, or has removed a device. */
+  "group-link-ended": { member: string; cause?: "lower-role" };
+  "would-end-link": { member: string };
   "device-still-in-account": { device: string; key: string; team: string };
   "device-still-in-team": { device: string; key: string; team: string };
   "link-for-account": Nothing;
@@ -76,6 +78,7 @@ export interface ProblemData {
   "only-there": { member: string };
   "admission-cut": { member: string };
   "member-asks-back": { member: string };
+  "member-deleted-account": { member: string };
   "phrase-works-again": { member: string };
   "member-doubtful": { member: string };
   "joined-meanwhile": { member: string };
@@ -90,6 +93,9 @@ export interface ProblemData {
   "writes-cut": { count: number };
   "writes-missed": { member: string; count: number };
   "members-offline": { team: string };
+  "team-deleted": { team: string; id: string };
+  "team-archived": { team: string };
+  "team-closed": Nothing;
   leaving: Nothing;
   removed: Nothing;
   /** `ids` has the first 200, one on each line. */

@@ -94,6 +94,8 @@ export interface RemovalSource {
 export interface Leaving {
   /** The nonce of this node's step down. */
   readonly nonce: Uint8Array;
+  /** The step down says that the person deletes their account. */
+  readonly deletesAccount?: true;
   /** Members have confirmed that they hold all that this node had. It has withdrawn its receipts for good. */
   readonly isHandedOver?: boolean | undefined;
   /** When a member confirmed the step down. */
@@ -412,7 +414,7 @@ interface StoredRow {
   returnedMs?: number | undefined;
   restore?: Restore | undefined;
   confirmedRestore?: number | undefined;
-  leaving?: { nonce: string; isHandedOver?: boolean | undefined; leftMs?: number | undefined } | undefined;
+  leaving?: (Omit<Leaving, "nonce"> & { nonce: string }) | undefined;
   stayedMs?: number | undefined;
   removal?: string | undefined;
   removalSource?: { peer: string; grantCount: number } | undefined;

@@ -7,6 +7,7 @@
  * that the device has, with `?team=ID`.
  */
 import { peekInvite, SYNCS_FIRST, takeInvite, usingLink } from "#device";
+import { problemOf } from "@lattice/handle";
 import { checkArguments, LatticeError } from "@lattice/model";
 import { withCalls } from "./account/device-calls.ts";
 import { firstTeam } from "./account/watch-account.ts";
@@ -112,7 +113,9 @@ async function openOwn(
 
     // `ambiguous` means that several teams fit. An account brings all its teams to a device, so the app may have no
     // team to name yet. It then gets the first, and keeps it. The error stays if the app has named a team, or has no accounts.
-    const mayChoose = app.forAccount && code === "ambiguous" && !options.store;
+    // The same holds if the team that it has used last was deleted.
+    const lacksTeam = code === "ambiguous" || problemOf(error).code === "team-deleted";
+    const mayChoose = app.forAccount && lacksTeam && !options.store;
     const store = mayChoose ? await firstTeam(teamOptions.device) : undefined;
     if (!store) throw error;
     return await resume(app, { ...options, store, remember: true });

@@ -6,7 +6,7 @@
  * copy of its last rows, and returns a team that shows those while the store is still opening.
  */
 import type { StoreHandle } from "@lattice/handle";
-import { LatticeError } from "@lattice/model";
+import { LatticeError, reason, reasonOf } from "@lattice/model";
 import { foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
@@ -52,12 +52,11 @@ export function previewTeam(preview: SavedPreview, options: TeamOptions): Promis
       options.previews?.write();
       const error = LatticeError.from(cause);
       if (options.previews?.failsWithCause) throw error;
-      const { code, message } = error;
       // Live values retry after every error except `closed`. The real code goes into `details.opening`, from which the
       // provider for React learns whether the device simply no longer has the team.
-      throw new LatticeError("closed", `the team could not be opened: ${message}`, {
+      throw new LatticeError("closed", reason`the team could not be opened: ${reasonOf(error)}`, {
         cause,
-        details: { opening: code },
+        details: { opening: error.code },
       });
     });
 

@@ -28,7 +28,7 @@ import { derived } from "./reading/derived.ts";
 import { invalid } from "./schema/table-schema.ts";
 import { tablesOf } from "./tables/tables-of.ts";
 import type { TeamOptions } from "./team-options.ts";
-import { saveEdits, type TeamParts } from "./team-parts.ts";
+import { openTeamsOf, saveEdits, whileEnding, type TeamParts } from "./team-parts.ts";
 import type { Team } from "./team.ts";
 import { undoScopesOf } from "./writing/undo-scope.ts";
 
@@ -143,6 +143,7 @@ export function teamOf(
 
     // Saving and syncing. The status warns of orphans, so it watches them too.
     status: live([status, localChanges, { watch: deleted.orphans.subscribe }], () => parts.teamStatus),
+    end: live([members, status, localChanges], () => parts.end),
     flush: () => parts.flush(),
     async confirmed(options) {
       // `flush` never rejects. `save` does if a rich text's edits are refused, since no member could then confirm them.
@@ -165,7 +166,7 @@ export function teamOf(
       await saveEdits(options);
       await saveLeftMarks(device);
       // `store` names the team that the user means to give up. The call may refuse, so the team closes only after it.
-      await device.signOut({ ...options, store: store.id });
+      await whileEnding(openTeamsOf(teamOptions), () => device.signOut({ ...options, store: store.id }));
       await parts.close();
       // Without an argument, `write` removes the rows that the page has saved for a reload. It comes last, because an
       // open team could save them again.

@@ -33,8 +33,8 @@ import type { RowSlice, SavedSlice } from "./reading/row-slice.ts";
 import { Watched } from "./reading/watched.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
 import { TableGroup, type GroupOptions, type GroupServices } from "./tables/table-group.ts";
-import { teamStatusOf, UNKNOWN_STATUS } from "./team-status.ts";
-import type { TeamStatus } from "./team.ts";
+import { teamEndOf, teamStatusOf, UNKNOWN_STATUS } from "./team-status.ts";
+import type { TeamEnd, TeamStatus } from "./team.ts";
 import type { OwnStore } from "./types/own-store.ts";
 import { afterWrites } from "./writing/after-writes.ts";
 import { targetOf } from "./writing/field-edit.ts";
@@ -79,6 +79,28 @@ export async function saveEdits({ force }: { readonly force?: boolean | undefine
   for (const { texts, writer, inOwnStores, saveOthers } of openTeams) {
     const savingTexts = force === true ? texts.flush() : texts.save();
     await Promise.all([writer.flush(), inOwnStores("save"), savingTexts, saveOthers()]);
+  }
+}
+
+/** The open teams of one app, which is known by its schemas. */
+export function openTeamsOf({ schemas }: PartsOptions): TeamParts[] {
+  return [...openTeams].filter(({ tables }) => tables.options.schemas === schemas);
+}
+
+/**
+ * Runs a call with which the user ends these teams, so that their `end` does not report the result as news. The node's
+ * streams may report it even after the call, so only a failure undoes that.
+ */
+export async function whileEnding<Result>(
+  teams: readonly TeamParts[],
+  call: () => Promise<Result>,
+): Promise<Result> {
+  const releases = teams.map((team) => team.holdEnd());
+  try {
+    return await call();
+  } catch (error) {
+    for (const release of releases) release();
+    throw error;
   }
 }
 
@@ -153,6 +175,8 @@ export class TeamParts implements TeamStores {
   #whenClosed: Promise<void> | undefined;
   #closeReason: LatticeError | undefined;
   readonly #copiedAuthors: CopiedAuthors;
+  /** Set while `end` keeps its value; see `whileEnding`. */
+  #heldEnd: { readonly end: TeamEnd | undefined } | undefined;
 
   constructor(
     { store, tablesStore }: TeamStores,
@@ -248,6 +272,22 @@ export class TeamParts implements TeamStores {
       ),
       otherProblems: [...orphans, ...(this.extension?.problems() ?? [])],
     });
+  }
+
+  get end(): TeamEnd | undefined {
+    if (this.#heldEnd !== undefined) return this.#heldEnd.end;
+    // The app's own `close` fails the live values too.
+    const error = this.closed.aborted ? undefined : this.members.read().error;
+    return teamEndOf(this.status.read().value, error);
+  }
+
+  /** Keeps the value of `end` until the returned function is called. */
+  holdEnd(): () => void {
+    this.#heldEnd = { end: this.end };
+    return () => {
+      this.#heldEnd = undefined;
+      this.listeners.notify();
+    };
   }
 
   /**

@@ -30,7 +30,7 @@ import type { TeamCircles } from "./circles/circle-types.ts";
 import type { StoredFile } from "./content/stored-file.ts";
 import type { Orphan } from "./deleting/deleted-types.ts";
 import type { Notice, NoticeText } from "./notices/notice-types.ts";
-import type { Me, Member, MemberDevice, Person, TeamPerson } from "./people/people.ts";
+import type { FormerMember, Me, Member, MemberDevice, Person, TeamPerson } from "./people/people.ts";
 import type { Present } from "./people/presence.ts";
 import type { PreviewedLive } from "./preview/previewed-live.ts";
 import type { TeamPush } from "./push/push-types.ts";
@@ -139,6 +139,13 @@ export interface TeamStatus extends StoreStatus {
 }
 
 /**
+ * - `deleted`: an owner has destroyed the team. Reads and writes fail.
+ * - `removed`: this device or its person is out, also after leaving on another device. The last copy stays readable.
+ * - `closed`: the copy has gone, as after a sign-out in another tab.
+ */
+export type TeamEnd = "deleted" | "removed" | "closed";
+
+/**
  * An open team: its tables, and the people who share them. {@link App.start} returns one. The functions need no `this`.
  */
 export interface Team<Schema extends AppSchema = AppSchema>
@@ -224,7 +231,7 @@ export interface Team<Schema extends AppSchema = AppSchema>
   /** The people who have no device in the team, but can return with a recovery phrase, and then have their role. */
   readonly membersWithoutDevice: PreviewedLive<readonly Person[]>;
   /** The people who have left or were removed. */
-  readonly formerMembers: PreviewedLive<readonly Person[]>;
+  readonly formerMembers: PreviewedLive<readonly FormerMember[]>;
   /** The other tabs and programs that are online and have called `setPresence`, each with its state. */
   readonly presence: Live<readonly Present<PresenceOf<Schema, "output">>[]>;
   /** Shows a state to the members who are online, until it is set to undefined or the team is closed. */
@@ -331,6 +338,11 @@ export interface Team<Schema extends AppSchema = AppSchema>
 
   /** Whether this device is connected and its writes are saved, and what needs attention. */
   readonly status: Live<TeamStatus>;
+  /**
+   * Says how the team has ended for this device, and is undefined until then. It does not report what this app's own
+   * `leave`, `destroy`, `signOut` or `account.delete` has caused.
+   */
+  readonly end: Live<TeamEnd | undefined>;
   /**
    * Resolves when all writes and typing so far are on this device's disk or have failed, and live queries show the
    * result.

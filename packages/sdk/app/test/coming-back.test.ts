@@ -27,6 +27,7 @@ it.each([
   { how: "removed", on: "laptop", uses: 1, admin: "away" },
   { how: "removed", on: "laptop", uses: 1, admin: "later" },
   { how: "removed", on: "laptop", uses: 5, admin: "asked" },
+  { how: "removed", on: "laptop", uses: 5, admin: "told" },
   { how: "removed", on: "fresh", uses: 1, admin: "asked" },
 ])("$how, back on $on, invite for $uses, admin $admin", async ({ how, on, uses, admin }) => {
   await using mesh = new Mesh({ types: [rows, kvstore] });
@@ -66,7 +67,7 @@ it.each([
   if (on === "fresh") await appOn(on).recover({ phrase });
   if (admin === "away") await annGoes();
   if (admin === "asked" || admin === "admits") mesh.heal(mesh.device("ann"), mesh.device(on));
-  if (["away", "asked", "later"].includes(admin)) {
+  if (["away", "asked", "told", "later"].includes(admin)) {
     expect(await refusalOf(appOn(on).join(link))).toBe("awaiting-admin: ask-readmission");
     await mesh.device(on).stop();
   }
@@ -84,6 +85,9 @@ it.each([
     mesh.heal(mesh.device("ann"), mesh.device(on));
     await mesh.pass(120_000);
   } else {
+    // Ben has reached only the keeper, which passes his request on.
+    if (admin === "away" || admin === "told")
+      await mesh.until(async () => expect(await asksBack()).toBeDefined());
     const warnings = await ann.readmit(
       admin === "asked" ? (await asksBack())!.advice[0]!.subject! : former[0]!,
     );

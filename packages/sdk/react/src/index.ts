@@ -1,6 +1,7 @@
 "use client";
 
 export { TeamProvider, useJoin, useTeam, type Joining, type TeamProviderProps } from "./team-provider.ts";
+export type { EndedTeam } from "./team-session.ts";
 export { useDraft } from "./use-draft.ts";
 export { useFeed, type Feed } from "./feeds/use-feed.ts";
 export { useField, type FieldProps } from "./use-field.ts";

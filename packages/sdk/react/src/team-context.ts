@@ -1,5 +1,5 @@
 /** What a provider gives to the hooks below it. */
-import { LatticeError, type Team } from "@lattice/app";
+import { LatticeError, problemOf, type Team } from "@lattice/app";
 import { createContext, useContext } from "react";
 import type { TeamSession } from "./team-session.ts";
 
@@ -22,8 +22,12 @@ export function useReport(): (error: unknown) => void {
 /** Without a listener, the error is an unhandled rejection, like that of a write. */
 export function reportTo(caught: unknown, listener?: (error: LatticeError) => void): void {
   const error = LatticeError.from(caught);
-  // The view of a closed team is about to go.
-  if (error.code === "closed") return;
+  if (isEnd(error)) return;
   if (listener === undefined) void Promise.reject(error);
   else listener(error);
+}
+
+/** Whether the error says that the team is closed or deleted, so that its view is about to go. */
+export function isEnd(error: LatticeError): boolean {
+  return error.code === "closed" || problemOf(error).code === "team-deleted";
 }

@@ -19,6 +19,7 @@ import {
   isSameTarget,
   OPENING,
   TeamSession,
+  type EndedTeam,
   type NewTeam,
   type PersonOptions,
   type SessionState,
@@ -60,6 +61,10 @@ export interface Joining {
   readonly progress: JoinProgress | undefined;
   /** Why the last attempt to open, join or create has failed. It has `details.team` if the device lacks the team of `?team=ID`. */
   readonly error: LatticeError | undefined;
+  /** The team that was deleted while it was shown or named by the address, or that another tab has left or signed out of. */
+  readonly ended: EndedTeam | undefined;
+  /** Clears `ended`, as `join`, `create` and `open` do. */
+  readonly dismiss: () => void;
 }
 
 /**
@@ -174,13 +179,13 @@ export function useTeam<Schema extends AppSchema>(app: App<Schema>): Team<Schema
  */
 export function useJoin(): Joining {
   const { session } = useProvided("useJoin");
-  const { invite, isJoining, isRetrying, progress, error } = useSyncExternalStore(
+  const { invite, isJoining, isRetrying, progress, error, ended } = useSyncExternalStore(
     session.subscribe,
     session.getSnapshot,
     () => OPENING,
   );
-  const { join, decline, create, open } = session;
-  return { invite, join, decline, create, open, isJoining, isRetrying, progress, error };
+  const { join, decline, create, open, dismiss } = session;
+  return { invite, join, decline, create, open, isJoining, isRetrying, progress, error, ended, dismiss };
 }
 
 function useProvided(hook: string): Provided {
@@ -190,7 +195,7 @@ function useProvided(hook: string): Provided {
 }
 
 function AskForInvite(): ReactElement {
-  const { invite, join, isJoining, error } = useJoin();
+  const { invite, join, isJoining, error, ended } = useJoin();
   if (!("document" in globalThis))
     throw new LatticeError(
       "invalid-argument",
@@ -198,7 +203,8 @@ function AskForInvite(): ReactElement {
     );
   if (invite !== undefined && !isJoining && error === undefined)
     return createElement("button", { onClick: () => void join(invite) }, "Join the team");
-  const text = isJoining ? "Joining…" : (error?.message ?? "Open an invite link to join a team.");
+  const news = ended?.cause === "deleted" ? `${ended.name} was deleted. ` : "";
+  const text = isJoining ? "Joining…" : (error?.message ?? `${news}Open an invite link to join a team.`);
   return createElement("p", { role: error === undefined ? "status" : "alert" }, text);
 }
 

@@ -7,8 +7,16 @@
  * If the address names a team with `?team=ID`, the session shows that team or none. It follows Back and Forward, and
  * corrects the parameter when the user enters another team, or this one closes. It never adds the parameter.
  */
-import { LatticeError, peekAccountLink, peekInvite, peekTeam, takeInvite } from "@lattice/app";
-import type { App, JoinOptions, JoinProgress, NewTeamOptions, ResumeOptions, Team } from "@lattice/app";
+import { LatticeError, peekAccountLink, peekInvite, peekTeam, problemOf, takeInvite } from "@lattice/app";
+import type {
+  App,
+  JoinOptions,
+  JoinProgress,
+  NewTeamOptions,
+  ResumeOptions,
+  Team,
+  TeamEnd,
+} from "@lattice/app";
 import { checkArguments, checkOptions } from "@lattice/model/check-arguments";
 
 export type StartOptions = Omit<
@@ -29,6 +37,14 @@ export interface Target {
   readonly asksToJoin?: boolean | undefined;
 }
 
+/** A team that the provider no longer shows, although the user has not asked for that on this page. */
+export interface EndedTeam {
+  readonly id: string;
+  readonly name: string;
+  /** See `team.end`. A team that has removed this device stays open, because its last copy can be read. */
+  readonly cause: "deleted" | "closed";
+}
+
 export interface SessionState {
   /** Undefined until `app.start()` has ended. */
   readonly target: Target | undefined;
@@ -38,6 +54,7 @@ export interface SessionState {
   readonly isRetrying: boolean;
   readonly progress: JoinProgress | undefined;
   readonly error: LatticeError | undefined;
+  readonly ended: EndedTeam | undefined;
 }
 
 export const OPENING: SessionState = {
@@ -48,6 +65,7 @@ export const OPENING: SessionState = {
   isRetrying: false,
   progress: undefined,
   error: undefined,
+  ended: undefined,
 };
 
 /** The last step for each device. A provider that replaces another one waits until that one has joined and closed. */
@@ -128,6 +146,8 @@ export class TeamSession {
     void this.#enqueue(target, () => (this.#hasSkippedTeam ? this.#start() : this.#followAddress(target)));
   };
 
+  readonly dismiss = (): void => this.#set({ ended: undefined });
+
   readonly open = (store: string): Promise<void> =>
     this.#enter("opening a team", ({ app, options }) =>
       app.resume({ ...forResume(options), store, remember: true }),
@@ -155,7 +175,7 @@ export class TeamSession {
     const target = this.#wanted;
     if (target === undefined)
       throw new LatticeError("failed-precondition", `${action} needs a mounted <TeamProvider app={app}>`);
-    this.#set({ isJoining: true, error: undefined });
+    this.#set({ isJoining: true, error: undefined, ended: undefined });
     await this.#enqueue(target, async () => {
       this.#stopJoining();
       this.#set({ isJoining: true, error: undefined });
@@ -196,6 +216,12 @@ export class TeamSession {
       : this.#attempt(() => this.#keepTrying(target, (more) => app.start(more))));
     // An invite must not hide the team that this device has.
     const id = addressedTeam(target);
+    const problem = this.#state.error && problemOf(this.#state.error);
+    if (problem?.code === "team-deleted" && problem.data.id === id) {
+      this.#set({ ended: { id, name: problem.data.team, cause: "deleted" } });
+      dropTeamFromAddress(id);
+      return await this.#start();
+    }
     const own = { ...forResume(options), store: id ?? options.store };
     if (this.#state.error === undefined) {
       if (isInvited) team ??= await this.#attempt(() => app.resume(own));
@@ -276,20 +302,23 @@ export class TeamSession {
     const before = this.#state.team;
     if (team !== undefined || target === undefined) this.#hasSkippedTeam = false;
     this.#stopWatching?.();
-    const dropIfClosed = (): void => {
-      const { error } = team?.me.getSnapshot() ?? {};
-      // This tab or another one has signed out, or the team had only a preview.
-      if (error?.code === "closed") void this.#enqueue(target!, () => this.#drop(team!, error));
+    const dropIfEnded = (): void => {
+      const { value: end, error } = team?.end.getSnapshot() ?? {};
+      // A team closes if this tab or another one has signed out, or if it had only a preview.
+      if (end === "deleted" || error?.code === "closed")
+        void this.#enqueue(target!, () => this.#drop(team!, end, error));
     };
-    this.#stopWatching = team?.me.subscribe(dropIfClosed);
-    dropIfClosed();
+    this.#stopWatching = team?.end.subscribe(dropIfEnded);
+    dropIfEnded();
     if (target?.app.schema.account !== undefined && team === undefined)
       this.#stopWatching = this.#awaitTeam(target, before?.id);
     const invite = peekInvite();
     this.#stopAsking?.();
     this.#stopAsking =
       invite && target?.asksToJoin && target.app.schema.account ? this.#awaitSignIn(target) : undefined;
-    this.#set({ target, team, invite, isJoining: false, progress: undefined });
+    // A sign-in can bring back a team that has closed.
+    const ended = this.#state.ended?.id === team?.id ? undefined : this.#state.ended;
+    this.#set({ target, team, invite, ended, isJoining: false, progress: undefined });
     if (before !== team) await this.#attempt(async () => before?.close().then(() => undefined));
   }
 
@@ -356,13 +385,15 @@ export class TeamSession {
     return team;
   }
 
-  async #drop(team: Team, error: LatticeError): Promise<void> {
+  async #drop(team: Team, end: TeamEnd | undefined, error: LatticeError | undefined): Promise<void> {
     if (this.#state.team !== team) return;
     const { target } = this.#state;
-    const { opening } = error.details;
+    const opening = end === "deleted" ? undefined : error?.details["opening"];
+    if (end === "deleted" || end === "closed")
+      this.#set({ ended: { id: team.id, name: team.name, cause: end } });
     const isAddressed = addressedTeam(target!) === team.id;
     // The user has left the team or signed out. A team that had only a preview may still come with a sign-in.
-    if (isAddressed && opening === undefined) dropTeamFromAddress(team);
+    if (isAddressed && opening === undefined) dropTeamFromAddress(team.id);
     this.#addressed = addressedTeam(target!);
     await this.#show(target, undefined);
     if (opening !== undefined && (isAddressed || opening !== "not-found"))
@@ -402,7 +433,7 @@ function pushTeam(target: Target, team: Team): void {
   history.pushState(null, "", team.url(location.href) + link);
 }
 
-function dropTeamFromAddress({ id }: Team): void {
+function dropTeamFromAddress(id: string): void {
   const address = new URL(location.href);
   const pairs = address.search.slice(1).split("&");
   address.search = pairs.filter((pair) => pair !== `team=${id}`).join("&");

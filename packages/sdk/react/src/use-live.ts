@@ -2,7 +2,7 @@
 import type { Live, Snapshot } from "@lattice/app";
 import { useContext, useSyncExternalStore } from "react";
 import { awaitReplacement, suspend } from "./suspend.ts";
-import { TeamContext } from "./team-context.ts";
+import { isEnd, TeamContext } from "./team-context.ts";
 
 /**
  * Reads a live value, and renders again when it changes. Suspends until the value is ready or has a preview, and throws
@@ -44,8 +44,8 @@ export function useValueOf<Value>(
   snapshot: Snapshot<Value> & { isPreview?: true },
 ): Value {
   const { value, isReady, isPreview, error } = snapshot;
-  // After a sign-out, a query can learn of it before the provider does, which then replaces the view.
-  const isLeaving = useContext(TeamContext)?.app !== undefined && error?.code === "closed";
+  // A query can learn of a sign-out or a deletion before the provider does, which then replaces the view.
+  const isLeaving = useContext(TeamContext)?.app !== undefined && error !== undefined && isEnd(error);
   if (error !== undefined && !isLeaving) throw error;
   if (error !== undefined && !isReady) awaitReplacement(error);
   return isReady || isPreview ? value : suspend(live);

@@ -23,7 +23,7 @@ const refuse = (message: string) => () => Promise.reject(new LatticeError("unava
 let pageCount = 0;
 
 function teamOf(id: string) {
-  const me = liveOf(id);
+  const end = liveOf(undefined);
   const close = vi.fn<() => Promise<string>>(async () => "closed");
   const rename = vi.fn<() => Promise<string>>(async () => "renamed");
   const errorListeners = new Set<(error: Error) => void>();
@@ -32,11 +32,11 @@ function teamOf(id: string) {
     return () => errorListeners.delete(listener);
   };
   return {
-    me,
+    end,
     close,
     rename,
     errorListeners,
-    team: partOf<Team>({ id, me, close, onError, store: { rename } }),
+    team: partOf<Team>({ id, end, close, onError, store: { rename } }),
   };
 }
 
@@ -95,7 +95,7 @@ describe("a provider with an app", () => {
       expect(page.start.mock.lastCall).toMatchObject([{ name: "Ben", [option]: "other" }]);
       expect([
         first.close.mock.calls.length,
-        first.me.listeners.size,
+        first.end.listeners.size,
         second.close.mock.calls.length,
       ]).toEqual([1, 0, 0]);
       page.show(null);
@@ -160,7 +160,7 @@ describe("a provider with an app", () => {
   });
 
   it("drops a team that closes before its first rows, without an error", async () => {
-    const { team, me } = teamOf("team");
+    const { team, end } = teamOf("team");
     const query = liveOf("rows", false);
     const app = partOf<App>({ schema: { tables: {} }, start: async () => team });
     const views = { fallback: "waiting", noTeam: "no team" };
@@ -178,13 +178,13 @@ describe("a provider with an app", () => {
     query.set({ ...CLOSED, isReady: false });
     await nextTurn();
     expect(page.text()).toBe("waiting");
-    me.set(CLOSED);
+    end.set(CLOSED);
     await page.shows("no team");
   });
 
   it("drops a team that has closed while it opened", async () => {
-    const { team, me } = teamOf("team");
-    me.set(CLOSED);
+    const { team, end } = teamOf("team");
+    end.set(CLOSED);
     const page = await pageOf(async () => team);
     await page.shows("no team");
     expect(page.errors).toEqual([]);
@@ -196,11 +196,11 @@ describe("a provider with an app", () => {
     const query = liveOf("rows");
     const page = await pageOf(async () => first.team);
     await page.turn();
-    for (const error of [undefined, new LatticeError("unavailable", "offline")]) first.me.set({ error });
+    for (const error of [undefined, new LatticeError("unavailable", "offline")]) first.end.set({ error });
     expect(await page.turn()).toBe("first");
     page.join.mockResolvedValue(second.team);
     act(() => void page.last.joining.join("invite"));
-    first.me.set(CLOSED);
+    first.end.set(CLOSED);
     expect(await page.turn()).toBe("second");
     page.show(
       h(
@@ -215,7 +215,7 @@ describe("a provider with an app", () => {
     );
     query.set(CLOSED);
     expect(page.text()).toBe("rows");
-    second.me.set(CLOSED);
+    second.end.set(CLOSED);
     expect(await page.turn()).toBe("no team");
   });
 
@@ -234,10 +234,10 @@ describe("a provider with an app", () => {
       ["disk-full", "no team no room"],
       ["not-found", "no team"],
     ] as const) {
-      const { team, me } = teamOf("preview");
+      const { team, end } = teamOf("preview");
       const page = await pageOf(async () => team);
       await page.turn();
-      me.set({ error: new LatticeError("closed", "no room", { details: { opening } }) });
+      end.set({ error: new LatticeError("closed", "no room", { details: { opening } }) });
       expect(await page.turn()).toBe(text);
     }
   });
@@ -367,11 +367,11 @@ describe("a provider with an account", () => {
   });
 
   it("goes on to another team when its own closes, although the list still has that", async () => {
-    const { team, me } = teamOf("left");
+    const { team, end } = teamOf("left");
     const page = await accountPage(async () => team);
     page.teams.set(listOf("left", "other"));
     expect([await page.turn(), page.teams.listeners.size]).toEqual(["left", 0]);
-    me.set(CLOSED);
+    end.set(CLOSED);
     expect([await page.turn(), page.tried()]).toEqual(["other", ["other"]]);
   });
 

@@ -7,7 +7,8 @@ import { rows } from "@lattice/rows";
 import { act, createElement as h } from "react";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
-import { render, usePage, window } from "./page.ts";
+import { until } from "../../../../test/harness/until.ts";
+import { nextTurn, render, usePage, window } from "./page.ts";
 
 usePage();
 
@@ -120,6 +121,25 @@ it("a provider keeps the address true through a switch, Back and the end of a te
   expect(window.location.href).toBe("http://localhost/tasks/7");
 });
 
+it("a provider reports a deleted team, whether that is open or named by the address", async () => {
+  const { app, work, open, seen } = await threeTeams();
+  await (await app.join(await work.invite())).close();
+  visit(work.url("/"));
+  const page = await open();
+  await page.shows("work");
+  await work.destroy();
+  const ended = { id: work.id, name: "work", cause: "deleted" };
+  await page.shows("chess");
+  expect([seen.joining.ended, peekTeam()]).toEqual([ended, undefined]);
+  act(() => seen.joining.dismiss());
+  expect(seen.joining.ended).toBeUndefined();
+
+  goBackTo(work.url("/"));
+  await until(() => nextTurn().then(() => expect(seen.joining.ended).toEqual(ended)));
+  await page.shows("chess");
+  expect(peekTeam()).toBeUndefined();
+});
+
 it("a provider asks about an invite in the team of the address", async () => {
   const { flat, work, open, seen } = await threeTeams();
   visit(`${flat.url("/")}#${tokenOf(await work.invite())}`);
@@ -159,7 +179,10 @@ it.each(["invite", "error", "preview"])(
       id: work.id,
       name: "work",
       close: () => Promise.resolve(),
-      me: { getSnapshot: () => ({ error: fail({ opening: "internal" }) }), subscribe: () => () => undefined },
+      end: {
+        getSnapshot: () => ({ error: fail({ opening: "internal" }) }),
+        subscribe: () => () => undefined,
+      },
     };
     const start = async () => {
       if (peekTeam() === undefined) return await app.resume({ store: chess.id });

@@ -8,8 +8,14 @@ import { oneForEachCode } from "./one-for-each-code.ts";
 import { useIsActionRunning } from "./running-actions.ts";
 import { Icon } from "./ui/icon.tsx";
 
-/** The status in the header says these, or the list of links does. */
-const SHOWN_ELSEWHERE = new Set(["phrase-unsaved", "only-admin", "account-not-kept", "group-link-ended"]);
+/** The status in the header says these, or the list of links, or the card of a team that has ended. */
+const SHOWN_ELSEWHERE = new Set([
+  "phrase-unsaved",
+  "only-admin",
+  "account-not-kept",
+  "group-link-ended",
+  "removed",
+]);
 /** These also come and go during a sign-in, a move or a removal. */
 const HALF_DONE = new Set([
   "team-missing",

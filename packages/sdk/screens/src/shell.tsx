@@ -1,5 +1,5 @@
 import { LatticeError, problemOf, type App, type AppSchema, type Problem } from "@lattice/app";
-import { TeamProvider, useJoin, useTeam } from "@lattice/react";
+import { TeamProvider, useJoin, useSnapshot, useTeam } from "@lattice/react";
 import {
   Suspense,
   useEffect,
@@ -11,6 +11,7 @@ import {
 } from "react";
 import { SavePrompt } from "./account/save-account.tsx";
 import { DialogHost } from "./dialog-host.tsx";
+import { OutOfTeam, UnlessEnded } from "./ends/end-screens.tsx";
 import { showProblems, showUncaught } from "./errors.ts";
 import { Header } from "./header.tsx";
 import { TeamNotices } from "./notices.tsx";
@@ -127,7 +128,9 @@ function Session(page: PageProps) {
         fallback={<Opening />}
         noTeam={
           <DialogHost>
-            <Start />
+            <UnlessEnded>
+              <Start />
+            </UnlessEnded>
             <JoinErrors />
           </DialogHost>
         }
@@ -152,12 +155,12 @@ function TeamPage({ header, children, teamOfPath, onShow }: PageProps & TeamAddr
   useEffect(() => {
     if (error && !invite) showError(error);
   }, [error, invite]);
-  if (invite) return <Start />;
-  if ((teamOfPath ?? team.id) !== team.id) return <Opening />;
-  return (
+  const isInTeam = useSnapshot(team.end).value !== "removed";
+  const page = (
     <NotificationHost key={team.id}>
       {header}
       <main className="lattice-main" tabIndex={-1}>
+        {!isInTeam && <OutOfTeam />}
         <TeamNotices />
         <ErrorBoundary isPage home={home}>
           <Suspense fallback={<OpeningContent />}>{children}</Suspense>
@@ -166,6 +169,8 @@ function TeamPage({ header, children, teamOfPath, onShow }: PageProps & TeamAddr
       <SavePrompt />
     </NotificationHost>
   );
+  const isOpening = (teamOfPath ?? team.id) !== team.id;
+  return <UnlessEnded isInTeam={isInTeam}>{invite ? <Start /> : isOpening ? <Opening /> : page}</UnlessEnded>;
 }
 
 /** The provider's own `onError` would also catch refused writes, which must reach `showUncaught`. */

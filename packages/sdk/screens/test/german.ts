@@ -5,6 +5,7 @@ const time = (ms: number) => new Date(ms).toLocaleString("de", { dateStyle: "med
 const UNCONFIRMED = "Der Server hat noch nicht alle Änderungen bestätigt. Versuche es später erneut.";
 const UNREACHABLE = "Der Server antwortet nicht. Versuche es erneut, wenn du online bist.";
 const OUTDATED = "Manche Einträge brauchen eine neuere Version der App. Lade die Seite neu.";
+const CLOSED = "Das Team ist in diesem Tab nicht mehr geöffnet. Lade die Seite neu.";
 const DEAD_LINK = "Dieser Link gilt nicht mehr. Bitte um einen neuen.";
 
 export const german = {
@@ -81,6 +82,22 @@ export const german = {
   addThisDevice: "Dieses Gerät hinzufügen",
 
   openingHint: "Die Kopie auf diesem Gerät wird geöffnet.",
+  continue: "Weiter",
+  teamDeleted: (team) => `${team} wurde gelöscht`,
+  teamDeletedHint: "Ein Eigentümer hat dieses Team für alle Mitglieder gelöscht.",
+  teamClosed: (team) => `${team} ist nicht mehr in diesem Browser`,
+  teamClosedHint: "Du hast es in einem anderen Tab oder Fenster verlassen oder gelöscht.",
+  signedOut: "Du bist abgemeldet",
+  signedOutHint: "Du hast dich in einem anderen Tab oder Fenster abgemeldet oder dein Konto gelöscht.",
+  accountDeleted: "Dein Konto wurde gelöscht",
+  accountDeletedHint: "Niemand kann sich mehr damit anmelden. Fange neu an, um ein anderes zu benutzen.",
+  deviceRemoved: "Dieses Gerät wurde aus deinem Konto entfernt",
+  deviceRemovedHint: "Wenn das ein Versehen war, melde dich in deinem Konto erneut an.",
+  startAgain: "Neu anfangen",
+  outOfTeam: "Du bist nicht mehr in diesem Team",
+  leftTeam: "Du hast dieses Team verlassen",
+  outOfTeamHint: "Du siehst seine letzte Kopie. Ein Admin kann dich wieder aufnehmen.",
+  deleteCopy: "Diese Kopie löschen",
   notSyncing: "Keine Synchronisierung",
   notSyncingHint: "Dieses Gerät ist nicht mehr im Team. Du siehst seine letzte Kopie.",
   offline: "Offline",
@@ -173,6 +190,7 @@ export const german = {
   withoutDevice: "Ohne Gerät",
   withoutDeviceHint:
     "Ihre Wiederherstellungsphrase gilt noch. Wer sie hat, kommt mit der Rolle dieser Person ins Team.",
+  hasDeletedAccount: "Hat das Konto gelöscht",
   formerMembers: "Nicht mehr im Team",
   readmit: "Wieder aufnehmen",
   readmitQuestion: (name) => `${name} wieder aufnehmen?`,
@@ -336,8 +354,15 @@ export const german = {
   "copy-incomplete": "Diesem Gerät fehlen vielleicht Einträge oder Dateien des Teams.",
   "only-key": ({ data }) => `Nur dieses Gerät lässt dich in ${data.team}.`,
   "only-owner": ({ data }) => `Nur dir gehört ${data.team}. Übergib oder lösche es.`,
+  "team-deleted": ({ data }) => `${data.team} wurde gelöscht.`,
+  "team-archived": ({ data }) => `Ein Admin hat ${data.team} archiviert.`,
+  "team-closed": CLOSED,
+  closed: CLOSED,
   removed: "Du bist nicht mehr in diesem Team. Ein Admin kann dich wieder aufnehmen.",
   "awaiting-admin": "Du warst schon in diesem Team. Ein Admin muss dich wieder aufnehmen.",
+  "would-end-link": ({ data }) => `Das beendet auch den Einladungslink, weil ${data.member} ihn kennt.`,
+  "member-deleted-account": ({ data }) =>
+    `${data.member} hat das Konto gelöscht und braucht eine neue Einladung.`,
   "member-asks-back": ({ data }) => `${data.member} möchte zurückkommen.`,
   "phrase-works-again": ({ data }) => `${data.member} ist zurück, und die Phrase gilt wieder.`,
   "members-not-moved": ({ data }) => `Der alte Server wird noch gebraucht für: ${data.members}.`,

@@ -50,7 +50,15 @@ const REMEDIES: { readonly [Code in Problem["code"]]?: string } = {
   "team-missing": "",
 };
 
+/** The node says these in terms of stores and their copies, so no part of its line is for users. */
+const LINES: { readonly [Code in Problem["code"]]?: string } = {
+  "team-deleted": "the team was deleted",
+  "team-archived": "the team was archived: ask an admin",
+};
+
 export function lineForUsers({ code, text, advice }: Problem): string {
+  const line = LINES[code];
+  if (line !== undefined) return line;
   const clauses = text.split(/(?=[:;.] )/);
   const gives = (clause: string, kinds: readonly AdviceKind[]): boolean =>
     advice.some((each) => kinds.includes(each.kind) && clause.includes(each.text));

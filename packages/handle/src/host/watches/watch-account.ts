@@ -1,6 +1,16 @@
 /** Yields the status of a device's account now, and whenever it has changed. */
 import type { Store } from "@lattice/kernel";
-import { idText, storeIdOf, toHex } from "@lattice/model";
+import {
+  advice,
+  coded,
+  equalBytes,
+  idText,
+  reason,
+  storeIdOf,
+  toHex,
+  type Hash,
+  type Reason,
+} from "@lattice/model";
 import type { Account } from "@lattice/node";
 import { ACCOUNT_PAUSE_MS, STATUS_BUSY_MS } from "../../limits.ts";
 import { problemIn } from "../../problem-of.ts";
@@ -49,6 +59,11 @@ async function statusOf({ node }: Host, account: Account): Promise<AccountStatus
     ...facts
   } = await account.status();
   const { root } = account;
+  const deleted = teams.filter(({ genesisHash, state }) => {
+    const entry =
+      state === "ended" && node.entries().find(({ row }) => equalBytes(row.genesisHash, genesisHash));
+    return entry && node.lifecycle.isDestroyed(entry);
+  });
   return {
     ...facts,
     isOnline: root !== undefined && node.livePeers(root).length > 0,
@@ -56,6 +71,7 @@ async function statusOf({ node }: Host, account: Account): Promise<AccountStatus
       id: idText(storeIdOf(genesisHash)),
       name,
       state,
+      ...(deleted.some((team) => team.genesisHash === genesisHash) && { isDeleted: true }),
       isSaved,
       role: ROLES[role],
     })),
@@ -66,6 +82,16 @@ async function statusOf({ node }: Host, account: Account): Promise<AccountStatus
       ...(addedMs && { addedMs }),
       ...(hasEverything && { hasEverything }),
     })),
-    problems: warnings.map((said) => problemIn(said)),
+    // An account that has ended cannot take a team off its list, and has a warning of its own.
+    problems: [...warnings, ...(facts.state === "active" ? deleted.map(teamDeleted) : [])].map((said) =>
+      problemIn(said),
+    ),
   };
+}
+
+/** Without this warning, a team that is not open would vanish from the app's list without a word. */
+function teamDeleted({ genesisHash, name }: { genesisHash: Hash; name: string }): Reason {
+  const id = idText(storeIdOf(genesisHash));
+  const text = reason`"${name}" was deleted: ${advice("leave-team", "leave it", name)} to delete your copy`;
+  return coded("team-deleted", { team: name, id }, text);
 }

@@ -18,7 +18,7 @@ import { pageAddress } from "../devices/page-address.ts";
 import { passkeyCalls } from "../passkeys/passkey-calls.ts";
 import { invalid } from "../schema/table-schema.ts";
 import { saveLeftMarks } from "../news/table-news.ts";
-import { saveEdits } from "../team-parts.ts";
+import { openTeamsOf, saveEdits, whileEnding } from "../team-parts.ts";
 import { withProgress } from "../with-progress.ts";
 import { withRetries } from "../with-retries.ts";
 import { accountAccess, NO_STORE, type AccountAccess, type AccountHost } from "./account-access.ts";
@@ -70,7 +70,10 @@ export function accountCalls(host: AccountHost): AccountCalls {
       const store = typeof team === "string" ? team : team.id;
       checkArguments("account.leave", [store], ["the id of the team: string"]);
       await saveEdits(options);
-      const problems = await request("leaveTeam", { store, phrase, withoutPhrase, force }, signal);
+      const open = openTeamsOf(await teamOptions()).filter((each) => each.store.id === store);
+      const problems = await whileEnding(open, () =>
+        request("leaveTeam", { store, phrase, withoutPhrase, force }, signal),
+      );
       await removePreview(access);
       return problems;
     },
@@ -87,8 +90,10 @@ export function accountCalls(host: AccountHost): AccountCalls {
       return await exportAccount(await device(), { ...options, schema: host.schema });
     },
 
-    signOut: (options) => signOut(access, options),
-    delete: (options) => deleteAccount(access, options),
+    signOut: async (options) =>
+      await whileEnding(openTeamsOf(await teamOptions()), () => signOut(access, options)),
+    delete: async (options) =>
+      await whileEnding(openTeamsOf(await teamOptions()), () => deleteAccount(access, options)),
   };
 }
 

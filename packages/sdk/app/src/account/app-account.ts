@@ -26,16 +26,16 @@ export function appAccount(host: AccountHost): WithAccount {
   const { joinAccount, recover, ...methods } = accountCalls(host);
   const ofNode = watchedStatus(host);
   const status = derived([ofNode, heldEdits], () => withUnsaved(ofNode.read().value, heldEdits.teamIds()));
-  const liveField = <Name extends keyof AccountStatus>(name: Name) =>
-    liveOf(derived([status], () => status.read().value[name]));
+  const livePart = <Part>(partOf: (value: AccountStatus) => Part) =>
+    liveOf(derived([status], () => partOf(status.read().value)));
 
   return {
     account: checkCalls(
       "account.",
-      { ...methods, status: liveOf(status), isSaved: liveField("isSaved") },
+      { ...methods, status: liveOf(status), isSaved: livePart(({ isSaved }) => isSaved) },
       ACCOUNT_RULES,
     ),
-    teams: liveField("teams"),
+    teams: livePart(({ teams }) => teams.filter(({ isDeleted }) => !isDeleted)),
     joinAccount,
     recover,
   };

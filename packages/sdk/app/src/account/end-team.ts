@@ -9,7 +9,7 @@
  */
 import type { Calls, Device, Problem } from "@lattice/handle";
 import type { PreviewPlace } from "../preview/saved-preview.ts";
-import type { TeamParts } from "../team-parts.ts";
+import { whileEnding, type TeamParts } from "../team-parts.ts";
 import type { Team } from "../team.ts";
 import { withCalls } from "./device-calls.ts";
 
@@ -40,7 +40,9 @@ async function endTeam(
   // `flush` writes all edits, but never throws. `texts.save` throws if the edits of a rich text are refused, because
   // closing the team would lose them. The option `force` of `leave` is only for the node, and does not skip this.
   await Promise.all([parts.flush(), parts.texts.save()]);
-  const problems = await withCalls(device, (calls) => askNode(calls, parts.store.id));
+  const problems = await whileEnding([parts], () =>
+    withCalls(device, (calls) => askNode(calls, parts.store.id)),
+  );
 
   await parts.close();
   // Without an argument, this removes the saved rows, so that a reload does not show the team again. It comes after the

@@ -42,6 +42,11 @@ export interface TeamPerson extends Person {
   readonly isPresent: boolean;
 }
 
+export interface FormerMember extends Person {
+  /** Set if the person has left by deleting their account. `team.readmit` then fails, unless they ask to come back. */
+  readonly hasDeletedAccount?: true;
+}
+
 export interface MemberDevice {
   readonly key: string;
   readonly name: string;
@@ -70,7 +75,7 @@ export class People {
   /** Is called once for each such author, unless `nameAuthors` has named them. */
   onUnknownAuthor: (() => void) | undefined;
   #members: readonly Member[] = [];
-  #former: readonly Person[] = [];
+  #former: readonly FormerMember[] = [];
   #withoutDevice: readonly Person[] = [];
   #all: readonly TeamPerson[] = [];
   #version = 0;
@@ -97,7 +102,7 @@ export class People {
    * One entry for each person who has left or was removed. Its `key` is the one with which `readmit` brings
    * that person back.
    */
-  get former(): readonly Person[] {
+  get former(): readonly FormerMember[] {
     return this.#former;
   }
 
@@ -233,13 +238,14 @@ export class People {
     return hasChanged;
   }
 
-  #formerOf(infos: readonly MemberInfo[]): Person[] {
-    const formerById = new Map<string, Person>();
-    for (const { key, person, readmitKey } of infos) {
+  #formerOf(infos: readonly MemberInfo[]): FormerMember[] {
+    const formerById = new Map<string, FormerMember>();
+    for (const { key, person, readmitKey, hasDeletedAccount } of infos) {
       // A device has a `readmitKey` only if its whole person is out. That key need not be of a listed device. If it is
       // not, the entry takes the names from this device.
       if (readmitKey === undefined) continue;
-      formerById.set(person.id, this.#personByKey.get(readmitKey) ?? { ...this.get(key), key: readmitKey });
+      const former = this.#personByKey.get(readmitKey) ?? { ...this.get(key), key: readmitKey };
+      formerById.set(person.id, hasDeletedAccount ? { ...former, hasDeletedAccount } : former);
     }
     return [...formerById.values()];
   }

@@ -9,6 +9,7 @@ import { useDialogScreens } from "../use-dialog-screens.ts";
 import { Devices } from "./devices.tsx";
 import { Recovery, Repairs } from "./recovery.tsx";
 import { SaveAccount } from "./save-account.tsx";
+import { SignOut } from "./sign-out.tsx";
 
 export function Account() {
   const { account, texts } = useDialogScreens();
@@ -48,16 +49,7 @@ export function Account() {
           <ActionForm button={texts.download} closes canForce action={downloadData} />
         </DialogRow>
         <DialogRow icon="leave" label={texts.signOut} title={texts.signOutQuestion}>
-          <p>{texts.signOutHint}</p>
-          <ActionForm
-            button={texts.signOut}
-            look="danger"
-            closes
-            canForce
-            action={(values) =>
-              account.signOut({ phrase: values.phrase || undefined, force: values.force === "on" })
-            }
-          />
+          <SignOut />
         </DialogRow>
         {isActive && (
           <DialogRow icon="trash" label={texts.deleteAccount} title={texts.deleteAccountQuestion} isDanger>

@@ -1,6 +1,7 @@
 import { useSnapshot } from "@lattice/react";
 import { useState } from "react";
-import { ActionForm, choicesIn, type Values } from "../action-form.tsx";
+import { ActionForm, type Values } from "../action-form.tsx";
+import { DeleteCopy } from "../ends/delete-copy.tsx";
 import { track } from "../running-actions.ts";
 import { Progress } from "../start/progress.tsx";
 import { useRecovery } from "../start/sign-in.tsx";
@@ -102,14 +103,7 @@ export function Repairs() {
       )}
       {lostTeams.map((team) => (
         <DialogRow key={team.id} icon="leave" label={texts.noLongerIn(team.name)} isDanger>
-          <p>{texts.noLongerInHint}</p>
-          <ActionForm
-            button={texts.leaveAndDelete}
-            look="danger"
-            closes
-            canForce
-            action={(values) => account.leave(team, choicesIn(values))}
-          />
+          <DeleteCopy id={team.id} />
         </DialogRow>
       ))}
     </section>

@@ -8,11 +8,12 @@ import { useIsActionRunning } from "../running-actions.ts";
 import { useScreens } from "../screens-context.ts";
 import { useWords } from "../texts/words-for.ts";
 import { Avatar } from "../ui/avatar.tsx";
-import { Icon, type IconName } from "../ui/icon.tsx";
+import { Icon } from "../ui/icon.tsx";
 import { Row } from "../ui/row.tsx";
 import { NameField, NewTeam } from "./new-team.tsx";
 import { Progress, Retrying } from "./progress.tsx";
 import { SignIn } from "./sign-in.tsx";
+import { Title } from "./title.tsx";
 import { lacksTeam, wantedTitle } from "./wanted-title.ts";
 
 /** Shown in a browser that has no team, has opened an invite, or lacks the team that the address names. */
@@ -104,26 +105,6 @@ function WantedTitle({ id }: { id: string }) {
     needsInvite ? texts.askForInvite : undefined,
   ];
   return <Title icon="link" title={texts[title]} lines={lines} />;
-}
-
-function Title({
-  icon,
-  title,
-  lines,
-}: {
-  icon: IconName;
-  title: string;
-  lines: readonly (string | undefined)[];
-}) {
-  return (
-    <hgroup>
-      <span className="lattice-logo">
-        <Icon name={icon} />
-      </span>
-      <h1>{title}</h1>
-      <p>{lines.filter(Boolean).join("\n")}</p>
-    </hgroup>
-  );
 }
 
 function Join({ invite }: { invite: string }) {

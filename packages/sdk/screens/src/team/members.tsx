@@ -128,23 +128,29 @@ function FormerMembers() {
   return (
     <section>
       <h3>{texts.formerMembers}</h3>
-      {people.map((person) => (
-        <DialogRow
-          key={person.id}
-          icon={<Avatar name={person.name} />}
-          label={person.name}
-          verb={texts.readmit}
-          title={texts.readmitQuestion(person.name)}
-        >
-          <ActionForm
-            button={texts.readmit}
-            closes
-            action={({ role }) => team.readmit(person, { role: role as Role })}
+      {people.map((person) =>
+        person.hasDeletedAccount ? (
+          <div key={person.id} className="lattice-row">
+            <Row icon={<Avatar name={person.name} />} label={person.name} detail={texts.hasDeletedAccount} />
+          </div>
+        ) : (
+          <DialogRow
+            key={person.id}
+            icon={<Avatar name={person.name} />}
+            label={person.name}
+            verb={texts.readmit}
+            title={texts.readmitQuestion(person.name)}
           >
-            <RoleField roles={["reader", "writer"]} chosen="writer" />
-          </ActionForm>
-        </DialogRow>
-      ))}
+            <ActionForm
+              button={texts.readmit}
+              closes
+              action={({ role }) => team.readmit(person, { role: role as Role })}
+            >
+              <RoleField roles={["reader", "writer"]} chosen="writer" />
+            </ActionForm>
+          </DialogRow>
+        ),
+      )}
     </section>
   );
 }

@@ -105,6 +105,7 @@ export const dialogTexts = {
   withoutDeviceHint:
     "Their recovery phrase still works. Anyone who has it can enter the team, with that person's role.",
   formerMembers: "No longer in the team",
+  hasDeletedAccount: "Has deleted their account",
   readmit: "Let back in",
   readmitQuestion: (name: string) => `Let ${name} back in?`,
 

@@ -83,7 +83,7 @@ export const englishProblems = table({
   "too-many-devices": "Your account is full. Remove an old device, on one that still works.",
   "device-retired": ({ data }) => `An unused device (${data.device}) was removed to make room for this one.`,
   "group-link-ended": ({ data }) =>
-    `The invite link has ended, because ${data.member} has left or removed a device. Make a new one.`,
+    `The invite link has ended, because ${data.member} has ${data.cause ? "a lower role now" : "left or removed a device"}. Make a new one.`,
   "account-without-team": "Your account is deleted 30 days after you have left your last team.",
   "team-missing": ({ data, text, advises }) => {
     if (advises("ask-readmission"))
@@ -124,7 +124,8 @@ export const englishProblems = table({
   "awaiting-admin":
     "You were in this team before. Ask an admin to let you back in under Members, and then try again.",
   "member-asks-back": ({ data }) => `${data.member} asks to come back. You can allow that under Members.`,
-  "phrase-works-again": ({ data }) => `${data.member} is back, and their recovery phrase works again.`,
+  "phrase-works-again": ({ data }) =>
+    `${data.member} is back in the team. If they still have their account, their devices and their recovery phrase work again.`,
   "quota-full":
     "The team's space is full, so new changes and attachments stay on this device. Tell the app's support.",
   "keeper-out-of-service":

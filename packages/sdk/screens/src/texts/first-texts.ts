@@ -72,6 +72,24 @@ export const firstTexts = {
   notAllSaved: "Not all saved",
   notAllSavedHint: "Signing in on another device would not bring everything back yet.",
 
+  // The end of a team or of the account
+  continue: "Continue",
+  teamDeleted: (team: string) => `${team} was deleted`,
+  teamDeletedHint: "An owner has deleted this team for all its members.",
+  teamClosed: (team: string) => `${team} is no longer in this browser`,
+  teamClosedHint: "You have left or deleted it in another tab or window.",
+  signedOut: "You are signed out",
+  signedOutHint: "You have signed out, or have deleted your account, in another tab or window.",
+  accountDeleted: "Your account was deleted",
+  accountDeletedHint: "Nobody can sign in to it any more. Start again to use another one in this browser.",
+  deviceRemoved: "This device was removed from your account",
+  deviceRemovedHint: "If that was a mistake, choose “Sign in again” in your account.",
+  startAgain: "Start again",
+  outOfTeam: "You are no longer in this team",
+  leftTeam: "You have left this team",
+  outOfTeamHint: "You see its last copy, and cannot change it. An admin can let you back in.",
+  deleteCopy: "Delete this copy",
+
   // Teams
   teams: "Teams",
   yourTeams: "Your teams",

@@ -1,5 +1,7 @@
 import { table } from "./english-problems.ts";
 
+const CLOSED = "The team is not open in this tab. Reload the page.";
+
 /** The words for problems that are rare, or that only a dialog causes. They load when one appears. */
 export const rareProblems = /* @__PURE__ */ table({
   "old-phrase-needed":
@@ -32,6 +34,10 @@ export const rareProblems = /* @__PURE__ */ table({
     data.members
       ? `This undoes changes to the access of ${data.members} to ${data.team}. Check its members afterwards.`
       : `This undoes a move of ${data.team} to another server.`,
+  "would-end-link": ({ data }) =>
+    `This also ends the invite link, because ${data.member} knows it. You can make a new one.`,
+  "member-deleted-account": ({ data }) =>
+    `${data.member} has deleted their account, and cannot come back. Invite them as a new person.`,
   "would-cut": ({ data }) => `This undoes changes by ${data.member} (${data.count}).`,
   "only-there": ({ data }) => `Data that only ${data.member} has would be lost.`,
   "members-not-moved": ({ data }) => `${data.members} must open the app before the old server can go.`,
@@ -60,6 +66,11 @@ export const rareProblems = /* @__PURE__ */ table({
     `${data.member} got in despite a removal, or with a used link. Remove them if you do not trust them.`,
   "writes-cut": ({ data }) =>
     `Some of your changes (${data.count}) no longer count, because of a removal or a lower role.`,
+  "team-deleted": ({ data, advises }) =>
+    `${data.team} was deleted.${advises("leave-team") ? " You can delete your copy in your account." : ""}`,
+  "team-archived": ({ data }) => `An admin has archived ${data.team}, so nobody can read or change it.`,
+  "team-closed": CLOSED,
+  closed: CLOSED,
   leaving: "This device is leaving the team. Stay online until the others have its changes.",
   "deletes-unconfirmed": ({ data }) =>
     `This could destroy work by ${data.members}. Try again when they have been online.`,

@@ -18,9 +18,10 @@ import {
 import type { Store } from "@lattice/kernel";
 import { changesMembers } from "@lattice/kernel/internal";
 import type { Transport } from "@lattice/net";
-import { JOIN_PROTOCOL } from "@lattice/sync";
+import { JOIN_PROTOCOL, type SessionExtension, type SessionPort } from "@lattice/sync";
 import { encodeStoreLink, Role } from "@lattice/systemstore";
 import { bindRetiredPhrases } from "../people/bind-phrases.ts";
+import { hasDeletedAccount } from "../people/has-gone-alone.ts";
 import { answerJoins, type AnswerPorts } from "./answer-joins.ts";
 import { createInvite } from "./create-invite.ts";
 import type { MadeInvite, NewInvite } from "../people/invite-types.ts";
@@ -63,6 +64,18 @@ export class Admissions implements NodeFeature {
   findings(store: Store): Reason[] {
     const warnings = secondUses(store).map((use) => this.#warnOfSecondUse(store, use));
     return [...warnings, ...this.#readmissionRequests.findings(store)];
+  }
+
+  extend(session: SessionPort): SessionExtension[] {
+    return session.store.parent === undefined ? [this.#readmissionRequests.extend(session)] : [];
+  }
+
+  /**
+   * Whether a readmission would add a member who cannot sign in. A thief may have deleted the account, so a person who
+   * asks to come back is an exception.
+   */
+  cannotReturn(root: Store, member: PubKey): boolean {
+    return hasDeletedAccount(root.system, member) && !this.#readmissionRequests.isAsking(root, member);
   }
 
   /** Writes an invite, and returns its token. */

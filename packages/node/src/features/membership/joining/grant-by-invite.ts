@@ -72,7 +72,7 @@ export async function grantByInvite(
   } else if (system.isFormerMember(peer)) {
     // Only an admin can lift a revocation. "former" tells the peer to ask for the readmission of its person. If it
     // may not do that, "rank" tells it to try again when the inviter is online.
-    throw refusal(mayAskBack(system, peer) ? "former" : "rank");
+    throw mayAskBack(system, peer) ? askForReadmission(attempt, peer) : refusal("rank");
   }
   // Otherwise the peer is a member already, and only an admin could raise its role.
   return undefined;

@@ -55,6 +55,11 @@ export interface DeparturesOptions extends MemberPorts {
   readonly logged: Logged;
 }
 
+interface LeaveOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly deletesAccount?: true | undefined;
+}
+
 type Stage =
   /** Members have yet to confirm that they hold all that this node has. */
   | { kind: "handing-over" }
@@ -92,7 +97,7 @@ export class Departures implements NodeFeature {
   }
 
   /** Resolves when a member has confirmed the departure, or after a short wait. The node then continues by itself. */
-  async leave(root: Store, { signal }: { signal?: AbortSignal | undefined } = {}): Promise<void> {
+  async leave(root: Store, { signal, deletesAccount }: LeaveOptions = {}): Promise<void> {
     const { catalog, clock, random } = this.#options;
     if (root.parent !== undefined)
       throw new LatticeError(
@@ -107,7 +112,7 @@ export class Departures implements NodeFeature {
       if (!isMember) throw notAMember();
       assertNotLastOwner(root);
       // The nonce identifies this departure's step down in the log, also after a restart.
-      await this.#save(root, { nonce: random.bytes(NONCE_BYTES) });
+      await this.#save(root, { nonce: random.bytes(NONCE_BYTES), ...(deletesAccount && { deletesAccount }) });
     }
 
     await withTimeout({ clock, timeoutMs: LEAVE_WAIT_MS, signal }, (over) => this.#hurry(root, over));
@@ -223,11 +228,15 @@ export class Departures implements NodeFeature {
    * Writes the step down. A reader can do that only in a root with people, where it may write about its own keys.
    * Otherwise it sends its notice to all members that are connected, again at each call until one has written it.
    */
-  async #announce(root: Store, { nonce, isHandedOver }: Leaving): Promise<void> {
+  async #announce(root: Store, { nonce, isHandedOver, deletesAccount }: Leaving): Promise<void> {
     const { connector, signer } = this.#options;
     assert(isHandedOver, "a node hands over before it announces that it leaves");
     if (root.system.hasPeople() || root.roster.can(root.author, "write"))
-      return await writeStepDown(root, { role: Role.UNSPECIFIED, nonce });
+      return await writeStepDown(root, {
+        role: Role.UNSPECIFIED,
+        nonce,
+        ...(deletesAccount && { deletesAccount }),
+      });
 
     // A peer gets nothing until its hello has shown that it is new enough.
     const { signature } = signNotice(signer, root.genesisHash, nonce);

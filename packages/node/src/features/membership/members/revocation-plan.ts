@@ -233,7 +233,7 @@ export class RevocationPlan {
   }
 
   invitesToClose(): PubKey[] {
-    return this.#invitesToEnd().filter((key) => !this.#closesLater(key));
+    return this.invitesToEnd().filter((key) => !this.#closesLater(key));
   }
 
   /**
@@ -241,13 +241,13 @@ export class RevocationPlan {
    * right to withdraw that `mayCloseLater` checks. `revoked` says that an invite is withdrawn already.
    */
   withdrawals(): weaver.SystemOp["op"][] {
-    return this.#invitesToEnd()
+    return this.invitesToEnd()
       .filter((key) => this.#closesLater(key) && !this.#root.system.invite(keyInviteId(key))!.revoked)
       .map(withdrawalOf);
   }
 
   /** The invites that a target could use, or whose closing is cut, if the actor can still close them. */
-  #invitesToEnd(): PubKey[] {
+  invitesToEnd(): PubKey[] {
     const { system } = this.#root;
     const { actor, targets, role, isOfDevice } = this.#request;
     // The grants that count may not show the invite that a key has used: that use may be cut, and an admin may have

@@ -37,6 +37,7 @@ import {
   evictions,
   unseenWrites,
 } from "./preview/cut-warnings.ts";
+import { endingLinks } from "./preview/ending-links.ts";
 import { afterUndo, previewCut, type CutPreview, type PreviewPorts } from "./preview/preview-cut.ts";
 import { keysInTeam, strandedCircles } from "./preview/stranded-circles.ts";
 import { undoneChanges } from "./preview/undone-changes.ts";
@@ -180,6 +181,8 @@ export class Revoker {
       const present = keysInTeam(system);
       const keys = targets.filter((key) => includesBytes(present, key));
       warnings.push(...strandedCircles(root, { keys, isDryRun }));
+    } else if (targets[0] !== undefined) {
+      warnings.push(...endingLinks(root, plan, { member: targets[0], isDryRun, nowMs: ports.clock.now() }));
     }
     // A target that stays an admin keeps its right to write, so its unseen writes are not at risk.
     if (!mayAdminister(role)) warnings.push(...unseenWrites(root, request, ports));

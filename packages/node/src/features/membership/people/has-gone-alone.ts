@@ -101,6 +101,19 @@ export function hasLeft(system: SystemState, member: PubKey): boolean {
   );
 }
 
+/** Whether the person is out, and a device of theirs has left to delete their account. A later grant outdates that. */
+export function hasDeletedAccount(system: SystemState, member: PubKey): boolean {
+  if (presentKeys(system, member).length > 0) return false;
+  const keys = lastingKeys(system, member);
+  const grants = keys.flatMap((key) => system.standingOf(key)?.terms ?? []);
+  const isFinal = ({ id }: Change): boolean => {
+    const op = system.op(id as IntentionId)?.op?.op;
+    const saysSo = op?.oneofKind === "stepDown" && op.stepDown.deletesAccount === true;
+    return saysSo && grants.every((grant) => compareBytes(grant.id, id) < 0);
+  };
+  return keys.some((key) => endingsOf(system, key).some(isFinal));
+}
+
 /**
  * Whether the person has left, and has done so on this device. Leaving revokes the other devices, and any of those may
  * be stolen.

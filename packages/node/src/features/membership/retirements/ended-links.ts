@@ -5,12 +5,15 @@
  * Every removal of a device or a recovery key ends all those invites, because the removed member could use one to
  * return under new keys. An admin that removes somebody has caused that itself, and needs no warning. But any member
  * can cause it too, by leaving or by removing an old device. Newcomers are then refused, and nobody would know why.
+ *
+ * A lower role ends the links that its member has made or used, because those would give the old role back.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, compareBytes, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, Role, type SystemState } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../../limits.ts";
+import { linkEndedByRole } from "../members/preview/ending-links.ts";
 import { timeOf } from "../members/revocations.ts";
 import { closingsOf } from "../people/closings.ts";
 import { presentKeys } from "../people/grants.ts";
@@ -27,6 +30,9 @@ export function endedLinks({ system, roster, author }: Store, nowMs: number): Re
     .filter(({ uses = 1, usedBy, expiresMs }) => uses > 1 && usedBy.length === 0 && expiresMs > nowMs);
   if (links.length === 0 || links.some(({ revoked }) => !revoked)) return [];
 
+  const demoted = links.flatMap((link) => demotedHolders(system, link, nowMs)).at(-1);
+  if (demoted !== undefined) return [linkEndedByRole(system.personName(demoted))];
+
   const endsLink = ({ id }: weaver.Revocation): boolean =>
     links.some(({ key }) => wasOpenAt(system, key as PubKey, id));
   const cause = system.allKeys().find((key) => recentOwnRemovals(system, key, nowMs).some(endsLink));
@@ -38,6 +44,22 @@ export function endedLinks({ system, roster, author }: Store, nowMs: number): Re
   const why = isStillMember ? `an old device of ${member} was removed` : `${member || "a member"} has left`;
   const text = reason`the link for a group has ended, because ${why}: if more people should join, ${advice("invite", "make a new one")}`;
   return [coded("group-link-ended", { member }, text)];
+}
+
+/** The maker and the users of a link whose roles were lowered recently, while it was open. */
+function demotedHolders(
+  system: SystemState,
+  { key, inviter, users }: weaver.InviteRow,
+  nowMs: number,
+): PubKey[] {
+  const endsLink = ({ id, role, cut }: weaver.Revocation): boolean =>
+    cut !== undefined &&
+    role !== Role.UNSPECIFIED &&
+    nowMs - timeOf(id) < CUT_WARNING_MS &&
+    wasOpenAt(system, key as PubKey, id);
+  return ([inviter, ...users] as PubKey[]).filter((holder) =>
+    system.standingOf(holder)?.terms.some(({ revocations }) => revocations.some(endsLink)),
+  );
 }
 
 /**

@@ -1,6 +1,15 @@
 /** An app like the starter, in a page. It makes only the public calls of `@lattice/app`. */
 import { inflateRawSync } from "node:zlib";
-import { defineApp, file, LatticeError, table, type Problem, type Table, type Team } from "@lattice/app";
+import {
+  defineApp,
+  file,
+  LatticeError,
+  problemOf,
+  table,
+  type Problem,
+  type Table,
+  type Team,
+} from "@lattice/app";
 import { LocalDevice } from "@lattice/handle/host";
 import type { Node } from "@lattice/node";
 import { z } from "zod";
@@ -47,6 +56,8 @@ export function appEdge(node: Node, options: AppOptions): Edge {
   const app = defineApp({ tables: TABLES, keeperToken, ...optional }).on({ device });
   const account = options.watchAccount?.(app.account) ?? app.account;
   const teams = new Map<string, OpenTeam>();
+  /** The teams that the app has failed to open because they were deleted. */
+  const deletedIds = new Set<string>();
   const shut = async (id: string): Promise<void> => {
     await teams.get(id)?.close();
     teams.delete(id);
@@ -60,6 +71,7 @@ export function appEdge(node: Node, options: AppOptions): Edge {
     if (teams.has(id) && !(await isUsable(teams.get(id)!))) await shut(id);
     if (teams.has(id)) return teams.get(id);
     const team = await app.resume({ store: id }).catch((error: unknown) => {
+      if (problemOf(error).code === "team-deleted") return void deletedIds.add(id);
       // An app cannot show a team that is still on its way to this device.
       if (LatticeError.from(error).details["cause"] === "arriving") return undefined;
       throw error;
@@ -125,7 +137,8 @@ export function appEdge(node: Node, options: AppOptions): Edge {
     leave: async (id, choices) => await ((await find(id))?.leave(choices) ?? account.leave(id, choices)),
     leaveStore: async (id, { asPerson: person, phrase, force }) =>
       await (await open(id)).store.leave({ person, phrase, force }),
-    destroy: async (id) => await (await open(id)).destroy(),
+    // An attempt that was interrupted may have deleted the team already.
+    destroy: async (id) => (!(await find(id)) && deletedIds.has(id) ? [] : await (await open(id)).destroy()),
     addDevice: async (id) => await (await open(id)).addDevice(),
     revokeDevice: async (id, { device: lost, ...choices }) =>
       await (await open(id)).removeDevice(lost, choices),

@@ -78,7 +78,7 @@ async function endAll(own: OwnAccount, plan: DeletionPlan, request: LeaveRequest
   const { catalog, lifecycle } = own.ports;
   for (const team of plan.toLeave) {
     // The checks of the plan run again, because the person's other devices may have written since.
-    await leaveAsPerson(own, own.storeOf(team)!, request);
+    await leaveAsPerson(own, own.storeOf(team)!, { ...request, deletesAccount: true });
     await noteTeamGone(own, team);
   }
   for (const root of plan.toDestroy) {

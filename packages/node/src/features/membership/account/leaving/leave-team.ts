@@ -167,14 +167,20 @@ export async function assertMayLeave(own: OwnAccount, root: Store, request: Leav
  * Removes the person's other keys, and then this device. Returns a warning if older keys stay, as they do without the
  * oldest phrase.
  */
-export async function leaveAsPerson(own: OwnAccount, root: Store, request: LeaveRequest): Promise<Reason[]> {
+export async function leaveAsPerson(
+  own: OwnAccount,
+  root: Store,
+  { deletesAccount, ...request }: LeaveRequest & { readonly deletesAccount?: true },
+): Promise<Reason[]> {
   const hasRemovedKeys = await removeOtherKeys(own, root, { ...request, isDryRun: false });
 
   // The other keys have gone now, so any that is left is one that could not be removed.
   const warnings = remainingKeyWarnings(own, root);
-  await own.ports.departures.leave(root, { signal: request.signal }).catch((cause: unknown) => {
-    throw hasRemovedKeys ? stayedWithoutOwnKeys(cause) : cause;
-  });
+  await own.ports.departures
+    .leave(root, { signal: request.signal, deletesAccount })
+    .catch((cause: unknown) => {
+      throw hasRemovedKeys ? stayedWithoutOwnKeys(cause) : cause;
+    });
   return warnings;
 }
 

@@ -466,6 +466,12 @@ export interface StepDown {
      * @generated from protobuf field: bytes signature = 4
      */
     signature: Uint8Array;
+    /**
+     * The member's person leaves because they delete their account. It changes no role, and only informs admins.
+     *
+     * @generated from protobuf field: optional bool deletes_account = 5
+     */
+    deletesAccount?: boolean;
 }
 /**
  * The cut of a revocation in a child store. From level 4 on, also in a root store, where it adds writes to the cut of the Revoke.
@@ -2003,7 +2009,8 @@ class StepDown$Type extends MessageType<StepDown> {
             { no: 1, name: "member", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "role", kind: "enum", T: () => ["lattice.weaver.v1.Role", Role, "ROLE_"] },
             { no: 3, name: "nonce", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 4, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 4, name: "signature", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "deletes_account", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<StepDown>): StepDown {
@@ -2033,6 +2040,9 @@ class StepDown$Type extends MessageType<StepDown> {
                 case /* bytes signature */ 4:
                     message.signature = reader.bytes();
                     break;
+                case /* optional bool deletes_account */ 5:
+                    message.deletesAccount = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2057,6 +2067,9 @@ class StepDown$Type extends MessageType<StepDown> {
         /* bytes signature = 4; */
         if (message.signature.length)
             writer.tag(4, WireType.LengthDelimited).bytes(message.signature);
+        /* optional bool deletes_account = 5; */
+        if (message.deletesAccount !== undefined)
+            writer.tag(5, WireType.Varint).bool(message.deletesAccount);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
