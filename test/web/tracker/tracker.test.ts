@@ -410,6 +410,8 @@ describeInEngines("the tracker", ({ engine, open }) => {
 
   it("Ben becomes a reader, and is then removed", async () => {
     await ann.screens.open("Members", "Ben", "Reader", "Change role");
+    await ann.screens.sees("This also ends the invite link");
+    await ann.screens.click("Change role anyway");
     await ben.screens.sees("You can read, but not edit.");
     await until(async () => expect(await ben.property(TITLE, "readOnly")).toBe(true));
     await until(async () => expect(await ben.property(".tiptap", "isContentEditable")).toBe(false));

@@ -139,18 +139,19 @@ it.each([
         : call === "lower"
           ? ann.setRole("ben", "reader", options)
           : ann.remove("ben", { ...options, force: call === "force" });
+    const [linkEnds, linkEnded] = call === "lower" ? [["would-end-link"], ["group-link-ended"]] : [[], []];
     if (state === "online") keeper.start();
-    else expect(codesOf((await act({ dryRun: true })) as Problem[])).toEqual(announced);
+    else expect(codesOf((await act({ dryRun: true })) as Problem[])).toEqual([...linkEnds, ...announced]);
     expect(await ann.invites()).toMatchObject([{ state: "open", usedCount: 1 }]);
     expect(await act({})).toBeUndefined();
     if (state === "offline") keeper.start();
     const after = await stateOf(ann);
     expect(after).toMatchObject({ people, tasks: people.length > 1 ? ["ben", "cara"] : ["ben"] });
-    expect(codesOf(after.problems).sort()).toEqual([...later, ...announced]);
+    expect(codesOf(after.problems).sort()).toEqual([...linkEnded, ...later, ...announced]);
     await expect(join("dan", link)).rejects.toThrow("withdrawn");
     if (later[0] !== "joined-meanwhile") return;
     await ann.remove(after.problems.find(({ code }) => code === later[0])!.advice[0]!.subject!);
-    expect((await stateOf(ann)).problems).toEqual([]);
+    expect(codesOf((await stateOf(ann)).problems)).toEqual(linkEnded);
   },
 );
 
