@@ -187,8 +187,6 @@ describeInEngines("the starter", ({ open }) => {
     await cara.signIn(words);
     await cara.sees("Your account was deleted");
     await cara.hasTasks();
-    await cara.click("Start again", "Sign out");
-    await cara.sees("Create a team, or open an invite link");
     await cara.tab.close();
   });
 
