@@ -396,8 +396,7 @@ export class TeamSession {
     if (isAddressed && opening === undefined) dropTeamFromAddress(team.id);
     this.#addressed = addressedTeam(target!);
     await this.#show(target, undefined);
-    if (opening !== undefined && (isAddressed || opening !== "not-found"))
-      await this.#attempt(() => Promise.reject(error));
+    if (opening !== undefined && (isAddressed || opening !== "not-found")) this.#report(error!);
   }
 
   #enqueue({ options }: Target, step: () => Promise<void>): Promise<void> {
