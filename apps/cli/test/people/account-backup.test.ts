@@ -187,7 +187,7 @@ it("recovers from another device, names it as a copy, and does not warn the pair
   const desktop = await started("desktop");
   expect((await desktop.run(["account", "recover", ...phrase])).err).toContain('its "node status"');
   const recovery = await desktop.run(["account", "recover", await addressOf(laptop), ...phrase]);
-  expect([recovery.code, recovery.err]).toEqual([0, expect.not.stringContaining("warning")]);
+  expect([recovery.code, recovery.err], recovery.err).toEqual([0, expect.not.stringContaining("warning")]);
   await until(async () =>
     expect(await laptop.answer("account", "status")).toMatch(
       /everything is also on desktop[^]*flat: also on desktop/,
