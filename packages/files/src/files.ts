@@ -17,7 +17,7 @@ import { storeClosed } from "./disk/blobs.ts";
 import { isUnavailable } from "./is-unavailable.ts";
 import { SERVED_PER_PEER_COUNT_MAX } from "./limits.ts";
 import { FILES_PROTOCOL } from "./wire/protocol.ts";
-import { referencesOf } from "./references.ts";
+import { cutReferencesOf, referencesOf } from "./references.ts";
 import { serveChannel, type Served } from "./wire/serve-channel.ts";
 import { StoreFiles } from "./store-files.ts";
 import type { Reference, FetchMode, StoreHost } from "./store-host.ts";
@@ -47,6 +47,7 @@ export interface FilesHost {
     peersOf(store: Store): PubKey[];
     mayRead(store: Store, peer: PubKey): boolean;
     isKeeper?(store: Store, peer: PubKey): boolean;
+    revocationsOf?(store: Store, key: PubKey): readonly { readonly sinceMs: number }[];
   };
   readonly encryption?: {
     readonly keepers: {
@@ -172,6 +173,7 @@ export class NodeFiles {
       assertInPlace: () => store.assertInPlace(),
       onPiece: () => this.#host.totals?.noteFilePiece(),
       references: referencesOf(store),
+      cutReferences: cutReferencesOf(store, (author) => membership.revocationsOf?.(store, author) ?? []),
       isSettled: () => {
         const row = catalog.entryOf(store)?.row;
         const isWhole = row?.isRecovering === false && row.isReturning !== true;

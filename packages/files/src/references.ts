@@ -1,10 +1,13 @@
-/** Asks the type of a store which files its state refers to, once for each state. */
+/** Asks the type of a store which files its state and its cut writes refer to, once for each state. */
 import type { Store, State } from "@lattice/kernel";
-import { equalBytes, isFileRef, type FileRef } from "@lattice/model";
+import { equalBytes, hlcToMs, isFileRef, type FileRef, type PubKey } from "@lattice/model";
 import { keyOf } from "./disk/chunk-list.ts";
 import type { Reference } from "./store-host.ts";
 
 type References = ReadonlyMap<string, Reference>;
+
+type NamedFile = FileRef & { readonly name?: Uint8Array };
+type RevocationsOf = (author: PubKey) => readonly { readonly sinceMs: number }[];
 
 const NONE: References = new Map();
 
@@ -17,16 +20,49 @@ export function referencesOf(store: Store): () => References {
     if (state === undefined || !store.isOpen || gate.find("rebuilding")) return NONE;
     const digest = state.digest();
     if (equalBytes(digest, lastDigest)) return last;
-    const found = read(type, state);
+    const found = collect(type.files?.inState(state.tables) ?? []);
     if (!isSame(found, last)) last = found;
     lastDigest = digest;
     return last;
   };
 }
 
-function read(type: Store["type"], state: State): References {
+/** Returns `StoreHost.cutReferences` for a store. */
+export function cutReferencesOf(store: Store, revocationsOf: RevocationsOf): () => References {
+  let last = NONE;
+  let lastVersion: Uint8Array = new Uint8Array();
+  return () => {
+    const { state, gate, type } = store;
+    if (state === undefined || !store.isOpen || gate.find("rebuilding")) return NONE;
+    const version = state.cutWrites()?.version;
+    if (version === undefined) return NONE;
+    if (equalBytes(version, lastVersion)) return last;
+    const found = collect(filesOfCutWrites(type, state, revocationsOf));
+    if (!isSame(found, last)) last = found;
+    lastVersion = version;
+    return last;
+  };
+}
+
+/** Leaves out the writes that a revoker has chosen to cut, such as a thief's, and those that only break a rule of the type. */
+function* filesOfCutWrites(
+  { files }: Store["type"],
+  state: State,
+  revocationsOf: RevocationsOf,
+): Iterable<NamedFile> {
+  if (files?.ofOp === undefined) return;
+  for (const id of state.cutWrites()?.ids() ?? []) {
+    const op = state.cutOp(id);
+    if (op === undefined || !files.inOp(op.payload)) continue;
+    const revocations = revocationsOf(op.author);
+    const isChosen = revocations.some(({ sinceMs }) => sinceMs > 0 && sinceMs <= hlcToMs(op.timestamp));
+    if (revocations.length > 0 && !isChosen) yield* files.ofOp(op.payload);
+  }
+}
+
+function collect(files: Iterable<NamedFile>): References {
   const found = new Map<string, { file: FileRef; names: Uint8Array[] }>();
-  for (const { size, hash, name } of type.files?.inState(state.tables) ?? []) {
+  for (const { size, hash, name } of files) {
     const file = { size, hash: new Uint8Array(hash) };
     if (!isFileRef(file)) continue;
     if (!found.has(keyOf(file))) found.set(keyOf(file), { file, names: [] });

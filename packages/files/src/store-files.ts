@@ -11,6 +11,7 @@
  *   Depositor    asks keepers to fetch all files
  *   Dropper      frees a file that the state refers to, once another member attests it
  *   Collector    frees the chunks that the state no longer refers to
+ *   CutFiles     keeps the files of cut writes, which an admin may still make count
  *   Audit        checks the chunks on disk
  *   Responder    answers the requests of other members
  */
@@ -31,9 +32,10 @@ import {
 import type { BlobStorage } from "./disk/blob-storage.ts";
 import { Audit } from "./audit.ts";
 import { Blobs, storeClosed } from "./disk/blobs.ts";
-import { chunkCountOf, decodeList, encodeList, keyOf, listOf, type BlobRef } from "./disk/chunk-list.ts";
+import { chunkCountOf, decodeList, encodeList, invalidFile, keyOf, listOf, type BlobRef } from "./disk/chunk-list.ts";
 import { Collector } from "./collector.ts";
 import { Copies } from "./copies.ts";
+import { CutFiles } from "./cut-files.ts";
 import { Depositor } from "./depositor.ts";
 import { Dropper, type Dropped } from "./dropper.ts";
 import { Fetcher } from "./fetcher.ts";
@@ -82,6 +84,7 @@ export class StoreFiles {
   readonly #peers: Peers;
   readonly #prefetcher: Prefetcher;
   readonly #collector: Collector;
+  readonly #cutFiles: CutFiles;
   readonly #depositor: Depositor;
   readonly #tasks: Tasks;
   readonly #settling: Timer;
@@ -92,7 +95,9 @@ export class StoreFiles {
   #settled: unknown;
   #hasUploaded = false;
 
-  private constructor(host: StoreHost, storage: BlobStorage, sizes: Map<string, number>, notes: Notes) {
+  private constructor(given: StoreHost, storage: BlobStorage, sizes: Map<string, number>, notes: Notes) {
+    const cutFiles = (this.#cutFiles = new CutFiles(given, notes));
+    const host = given.cutReferences ? { ...given, references: () => cutFiles.references() } : given;
     this.#host = host;
     this.#notes = notes;
     this.#blobs = new Blobs(storage, sizes, {
@@ -131,11 +136,14 @@ export class StoreFiles {
     this.replicator = new Replicator({ ...parts, copies });
     this.#depositor = new Depositor({ ...parts, copies, prefetcher });
     this.audit = new Audit({ ...parts, copies, fetcher });
-    this.responder = new Responder({ ...parts, prefetcher, onNoted: () => this.noteWrite() });
+    this.responder = new Responder({ ...parts, prefetcher, cutFiles, onNoted: () => this.noteWrite() });
     this.#dropper = new Dropper({
       ...parts,
       copies,
-      onDropped: (key) => prefetcher.forget(key),
+      onDropped: (key) => {
+        prefetcher.forget(key);
+        cutFiles.forget(key);
+      },
       free: (names) => this.#collector.free(names),
     });
     // If this fails, chunks stay and notes are saved after a later write.
@@ -227,6 +235,27 @@ export class StoreFiles {
       await this.addFile(file.size, hashes.slice(1));
     }
     this.#added.delete(keyOf(file));
+  }
+
+  /** Whether a file fits without the reserve of the disk. */
+  hasRoomFor(file: FileRef): Promise<boolean> {
+    return this.#blobs.hasRoomFor(file);
+  }
+
+  /**
+   * Takes the list and then the chunks of a file from a peer that this node cannot ask. Resolves when they are durable. Throws
+   * `corrupt` at the first blob that is not the expected one.
+   */
+  async receive(file: FileRef, nextBlob: () => Promise<Uint8Array>): Promise<void> {
+    const take = async ({ name, bytes }: BlobRef): Promise<Uint8Array> => {
+      const blob = await nextBlob();
+      if (blob.length !== bytes || toHex(sha256(blob)) !== name) throw invalidFile();
+      await this.addBlob(blob);
+      return blob;
+    };
+    const list = await take(listOf(file));
+    for (const chunk of decodeList(list, file.size, this.#blobs.extraBytes)) await take(chunk);
+    await this.flush();
   }
 
   /** Resolves when all blobs that were added are durable. */
@@ -359,12 +388,14 @@ export class StoreFiles {
   }
 
   async #noteHeld(): Promise<void> {
+    await this.#cutFiles.noteHeld(this.#blobs);
     for (const file of await this.copies.here())
       if (!this.#dropper.isDropping(keyOf(file)) && (await this.#blobs.isComplete(file)))
         this.#notes.held.add(keyOf(file));
   }
 
   async #settle(): Promise<void> {
+    await this.#cutFiles.noteHeld(this.#blobs);
     const references = this.#host.references();
     if (references === this.#settled) return await this.#notes.save();
     this.#settled = references;

@@ -30,6 +30,8 @@ export interface StoreHost {
   readonly onPiece?: () => void;
   /** By `keyOf`. It is the same object as long as the same things refer to the same files. Empty during a rebuild. */
   references(): ReadonlyMap<string, Reference>;
+  /** Like `references`, for the cut writes that an admin may still make count. See `CutFiles`. */
+  cutReferences?(): ReadonlyMap<string, Reference>;
   /** False while the state may lack references, so that nothing may be freed. */
   isSettled(): boolean;
   /** Whether this node is giving up its copy of the store, so that it must not count as a holder. */

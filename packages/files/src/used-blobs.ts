@@ -1,4 +1,4 @@
-/** Says which blobs of a backup belong to a file that the state refers to. The list of a file must come before its chunks. */
+/** Says which blobs of a backup belong to a file that the state or a cut write refers to. The list of a file must come before its chunks. */
 import { sha256, toHex, type FileRef } from "@lattice/model";
 import type { Blobs } from "./disk/blobs.ts";
 import { decodeList, listOf } from "./disk/chunk-list.ts";
@@ -6,6 +6,7 @@ import type { StoreHost } from "./store-host.ts";
 
 interface Used {
   readonly references: ReturnType<StoreHost["references"]>;
+  readonly ofCutWrites: ReturnType<StoreHost["references"]> | undefined;
   readonly names: Set<string>;
   /** By the name of their list. */
   readonly files: ReadonlyMap<string, FileRef>;
@@ -31,8 +32,10 @@ export class UsedBlobs {
 
   async #read(): Promise<Used> {
     const references = this.#host.references();
-    if (this.#used?.references === references) return this.#used;
-    const files = new Map(references.values().map(({ file }) => [listOf(file).name, file]));
-    return (this.#used = { references, files, names: await this.#blobs.namesOf(files.values()) });
+    const ofCutWrites = this.#host.cutReferences?.();
+    if (this.#used?.references === references && this.#used.ofCutWrites === ofCutWrites) return this.#used;
+    const all = [...references.values(), ...(ofCutWrites?.values() ?? [])];
+    const files = new Map(all.map(({ file }) => [listOf(file).name, file]));
+    return (this.#used = { references, ofCutWrites, files, names: await this.#blobs.namesOf(files.values()) });
   }
 }

@@ -48,6 +48,7 @@ export const kvstore = defineStore({
   files: {
     schema: FILES_SCHEMA,
     inOp: namesFile,
+    ofOp: ({ writes }) => writes.flatMap(({ file, key }) => (file ? { ...file, name: key } : [])),
     inState: (read) => headFiles(readRegisters(read, KEYS).files),
   },
   replaceIds,

@@ -10,6 +10,11 @@ export interface FileUse<Payload> {
   inState(read: StateReader): Iterable<FileRef & { readonly name?: Uint8Array }>;
   /** Whether an operation names a file. A cluster refuses those, because it keeps no files. */
   inOp(payload: Payload): boolean;
+  /**
+   * Returns the files that an operation names. The node keeps those of a cut write, which an admin may still make count.
+   * Without this, it frees them after seven days. The payload may be invalid.
+   */
+  ofOp?(payload: Payload): Iterable<FileRef & { readonly name?: Uint8Array }>;
   /** The schema that such operations need, so that a node can refuse an upload before it begins. Default: 1. */
   readonly schema?: number;
 }

@@ -1,5 +1,6 @@
 /** Answers the requests of members about the files of one store. */
 import { toHex, type PubKey } from "@lattice/model";
+import type { CutFiles } from "../cut-files.ts";
 import type { Blobs } from "../disk/blobs.ts";
 import { keyOf } from "../disk/chunk-list.ts";
 import type { Prefetcher } from "../prefetcher.ts";
@@ -13,6 +14,7 @@ interface ResponderOptions {
   readonly blobs: Blobs;
   readonly notes: Notes;
   readonly prefetcher: Prefetcher;
+  readonly cutFiles: CutFiles;
   readonly closing: AbortSignal;
   readonly isReleasing: (key: string) => boolean;
   readonly onNoted: () => void;
@@ -46,9 +48,10 @@ export class Responder implements Served {
     peer: PubKey,
     { file, holds, keep, attest, isOld }: StatusRequest,
   ): AsyncIterable<Uint8Array> {
-    const { host, blobs, notes, prefetcher, isReleasing, onNoted } = this.#options;
+    const { host, blobs, notes, prefetcher, cutFiles, isReleasing, onNoted } = this.#options;
     const key = keyOf(file);
     if (keep && host.take && !(await host.take(peer, file))) return yield Uint8Array.of(Answer.full);
+    if (keep) cutFiles.noteAsked(key);
     // A file that the state does not refer to will be freed, so it does not count as held.
     const isKept = (): boolean => host.references().has(key) && !isReleasing(key);
     if (host.references().has(key)) notes.noteHolder(key, toHex(peer), holds);

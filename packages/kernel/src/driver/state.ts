@@ -125,7 +125,7 @@ export class State<Client = unknown> {
     this.#queryContext = {
       read: this.#replica.projection.app,
       op: (id) => this.#op(id),
-      cutOp: (id) => this.#op(id, PoisonReason.cut),
+      cutOp: (id) => this.cutOp(id),
       hasWindow: this.#replica.log.windowMs !== undefined,
       log: {
         idBefore: (id) => {
@@ -214,6 +214,11 @@ export class State<Client = unknown> {
     const { projection } = this.#replica;
     const version = projection.cuts();
     return version && { version, ids: () => projection.cutIds() };
+  }
+
+  /** A cut write as its store type sees it. Undefined if it is not cut, not in the log, or does not open. */
+  cutOp(id: IntentionId): Op<unknown> | undefined {
+    return this.#op(id, PoisonReason.cut);
   }
 
   /** Only for the kernel. */

@@ -5,7 +5,7 @@
  * inventory remembers the members of each root, so that a node whose store has lost part of its log still knows
  * whom to ask for it.
  */
-import { bytesKey, type Clock, equalBytes, type PubKey } from "@lattice/model";
+import { bytesKey, type Clock, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { SHORT_FORM_DIGITS, shortForm } from "@lattice/model/internal/short-form";
 import type { sync } from "@lattice/proto";
@@ -159,6 +159,16 @@ export class Membership {
     const kept = row.members.filter((key) => !store.system.isFormerMember(key) && !this.#hasLeft(store, key));
     if (learned.length === 0 && kept.length === row.members.length) return;
     await this.#stores.putRow(store, { ...row, members: [...kept, ...learned] });
+  }
+
+  /** The revocations of a key by others. `sinceMs` is 0 unless the revoker has chosen to cut the writes from that time on. */
+  revocationsOf(store: Store, key: PubKey): { id: Uint8Array; sinceMs: number }[] {
+    const members = this.of(store);
+    const revocations = members.standingOf(key)?.terms.flatMap((term) => term.revocations) ?? [];
+    return revocations.flatMap(({ id }) => {
+      const op = members.op(id as IntentionId)?.op?.op;
+      return op?.oneofKind === "revoke" ? { id, sinceMs: Number(op.revoke.sinceMs) } : [];
+    });
   }
 
   /** Tells a former member why it gets nothing; undefined for everybody else. */

@@ -34,7 +34,7 @@ import { deleteHidden, trash } from "./parents/trash.ts";
 import { followPresence, setPresence } from "./presence.ts";
 import { notRecreated, recreate } from "./recreate.ts";
 import { mayWriteRow, shownName } from "./rules.ts";
-import { apply, applyCut, namesFile, replaceIds } from "./state/apply.ts";
+import { apply, applyCut, filesOfOp, namesFile, replaceIds } from "./state/apply.ts";
 import { convertRow, isObsolete, RECORD_LAYOUT } from "./state/cells.ts";
 import { indexes } from "./state/fill-indexes.ts";
 import { filesInState } from "./state/indexes.ts";
@@ -80,7 +80,7 @@ export const rows: StoreType<RowsClient> = defineStore({
   // texts.
   tables: [...registerTables(CELLS), UPDATES, CUTS],
   indexes,
-  files: { inOp: namesFile, inState: filesInState },
+  files: { inOp: namesFile, ofOp: filesOfOp, inState: filesInState },
 
   // A snapshot of a rich text replaces the updates that its author had seen. To show that, its op lists the latest
   // write of each author. No other op needs this list, so `asksSeen` spares them its size. `idsInState` names the

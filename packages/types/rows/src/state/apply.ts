@@ -12,7 +12,7 @@
  * replaced. So applying a cut op can change a row, and it updates the indexes and gives events like any other.
  */
 import { applyCutWrite, applyWrite, openRegisters } from "@lattice/kvstore/internal";
-import { utf8 } from "@lattice/model";
+import { utf8, type FileRef } from "@lattice/model";
 import { Refusal, type Op, type Seeing, type StateTx } from "@lattice/store";
 import * as documents from "@lattice/yjs/internal";
 import type { RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
@@ -145,6 +145,13 @@ export function replaceIds({ rows, hasRules }: RowsOp, newIdOf: (id: Uint8Array)
       cells: row.cells.map(withNewIds),
     })),
   };
+}
+
+/** The files that an op puts into fields, with the names that `filesInState` gives them. */
+export function* filesOfOp({ rows }: RowsOp): Iterable<FileRef & { readonly name: Uint8Array }> {
+  for (const { table, id, cells } of rows)
+    for (const { field, file } of cells)
+      if (file) yield { size: file.size, hash: file.hash, name: utf8(`${table}/${id}/${field}`) };
 }
 
 /** Whether an op puts a file into a field. */

@@ -158,7 +158,7 @@ export class CutFindings implements NodeFeature {
       return coded(
         "writes-missed",
         { member: name, count },
-        reason`a revocation has cut ${counted(count, "earlier write")} of ${name} that its author had not seen, although a member or keeper had confirmed ${count === 1 ? "it" : "them"}: unless you distrust the dates, an admin should ${keep} within seven days`,
+        reason`a revocation has cut ${counted(count, "earlier write")} of ${name} that its author had not seen: unless you distrust the dates, an admin should ${keep} within seven days`,
       );
     });
   }
@@ -230,7 +230,7 @@ export class CutFindings implements NodeFeature {
       return coded(
         "writes-cut",
         { count },
-        reason`a revocation has cut ${counted(count, "write")} of this node in "${path}": ${advice("show-history", "the history")} lists what no longer counts, so that you can restore it or write it again; files stay for seven days`,
+        reason`a revocation has cut ${counted(count, "write")} of this node in "${path}": ${advice("show-history", "the history")} lists what no longer counts, so that you can restore it or write it again; files stay for at least seven days`,
       );
     });
   }
