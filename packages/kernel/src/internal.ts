@@ -18,7 +18,7 @@ export type { ExportContent } from "./history/export-content.ts";
 export type { Feed, Greeting } from "./history/feed.ts";
 export type { Mark, SharedHistory } from "./history/history.ts";
 export type { HistoryRecord, HistoryStep, LocalHistory } from "./history/local-history.ts";
-export { isMerge, withCitations } from "./log/citations.ts";
+export { citationsOf, isMerge, withCitations } from "./log/citations.ts";
 export { lostLog } from "./log/lost-log.ts";
 export { isWriteCut, roleAtWrite } from "./notices/is-write-cut.ts";
 export { noticeIn } from "./notices/notice-in.ts";

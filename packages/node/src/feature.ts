@@ -8,7 +8,7 @@
 import type { Clock, PubKey, Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Route } from "@lattice/net";
-import type { SessionExtension, SessionPort, SyncSession } from "@lattice/sync";
+import type { SessionExtension, SessionPort, SyncChannel, SyncSession } from "@lattice/sync";
 import type { Logged } from "./error-log.ts";
 import { RECONSIDER_MS } from "./limits.ts";
 
@@ -72,6 +72,8 @@ interface Handlers {
   /** The peer does not have the store, or does not know this node. */
   onRefused(session: SyncSession): Work;
   onSessionEnded(session: SyncSession): Work;
+  /** A former member asks to hand over its last writes. Its hello has been read, and the handler must end the channel. */
+  onHandover(root: Store, channel: SyncChannel, frames: AsyncIterator<Uint8Array>): Work;
 }
 
 export class Features {

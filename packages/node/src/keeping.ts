@@ -7,7 +7,7 @@
  * the team.
  */
 import type { Store } from "@lattice/kernel";
-import type { Hash, PubKey } from "@lattice/model";
+import type { FileRef, Hash, PubKey } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import type { StoreType } from "@lattice/store";
 import type { JoinGrant, SessionExtension, SessionPort } from "@lattice/sync";
@@ -33,6 +33,8 @@ export interface Keeping {
   withholds?(store: Store): boolean;
   /** What checks the batches of an appeal. */
   extendAppeal(session: SessionPort): SessionExtension[];
+  /** What counts the writes and files that a removed device hands over. */
+  readonly handovers?: HandoverQuota;
   /** Throws `resource-exhausted` if it takes no enrolment that this invite or recovery key has signed. */
   assertMayEnrol(root: Store, key: PubKey): void;
   /** Runs one round of a join. `answer` does its work before it returns, and then only waits for the disk. */
@@ -41,4 +43,12 @@ export interface Keeping {
   explainJoin?(request: sync.JoinRequest, answer: Promise<JoinGrant>): Promise<JoinGrant>;
   /** The size of the largest snapshot that the store may switch to now. */
   snapshotBytesMax(store: Store): number;
+}
+
+interface HandoverQuota {
+  /** What the team has left of its quota. */
+  roomBytes(): number;
+  countWrites(store: Store, bytes: number): void;
+  /** The file is here. Resolves when the keeper has saved that it keeps it. */
+  keepFile(store: Store, file: FileRef): Promise<unknown>;
 }

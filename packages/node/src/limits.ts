@@ -94,6 +94,19 @@ export const FILES_OFFER_MS = MINUTE_MS;
 export const STAY_WARNING_MS = 7 * DAY_MS;
 /** How long a node warns of its own writes that a revocation has cut. Their files are freed after the same time. */
 export const CUT_WARNING_MS = 7 * DAY_MS;
+/** What the devices of a person may hand over after a removal, in writes and files together. */
+export const HANDOVER_BYTES_MAX = 64 << 20;
+/** A write or a file counts as at least this large, which bounds their number too. */
+export const HANDOVER_WRITE_BYTES_MIN = 4 << 10;
+export const HANDOVER_FILE_BYTES_MIN = 64 << 10;
+/** A handover ends this long after its first write or file. Otherwise a trickle of writes could delay checkpoints without end. */
+export const HANDOVER_OPEN_MS = 7 * DAY_MS;
+/** How long either side of a handover waits for the next frame. */
+export const HANDOVER_WAIT_MS = MINUTE_MS;
+/** The longest pause before a removed device tries a handover again. */
+export const HANDOVER_PAUSE_MS_MAX = 15 * MINUTE_MS;
+/** How long a node that closes lets its own handovers go on. */
+export const HANDOVER_CLOSE_MS = 2_000;
 /** How long admins are shown that a former member asks to come back. */
 export const ASKS_BACK_MS = 3 * DAY_MS;
 /** The first and the longest pause before a waiting node asks for receipts again. */

@@ -72,7 +72,7 @@ function isWellFormed(frame: Frame): boolean {
   }
 }
 
-function isBatch({ bodies, signatures }: sync.Batch): boolean {
+export function isBatch({ bodies, signatures }: sync.Batch): boolean {
   return (
     bodies.length === signatures.length &&
     signatures.every(({ length }) => length === 0 || length === SIGNATURE_BYTES)

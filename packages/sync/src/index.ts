@@ -9,16 +9,19 @@ export {
   checkShape,
   decodeFrame,
   encodeFrame,
+  fromBatchFrame,
+  isBatch,
   isAddressBook,
   isList,
   toBatchFrame,
+  toBatchMessage,
   type Frame,
 } from "./frames.ts";
 export { acceptSession, type AcceptOptions } from "./accept.ts";
 export { OUTDATED, REFUSAL_TEXTS, refusalName, REMOVED } from "./refusal.ts";
 export { requestJoin, serveJoin, type JoinGrant, type JoinRequestOptions } from "./join.ts";
-export { ADDRESS_CHARS_MAX, REACH_MEMBERS_MAX, REACH_RECORDS_MAX } from "./limits.ts";
-export { probeMembership } from "./probe.ts";
+export { ADDRESS_CHARS_MAX, FRAME_FIELD_COUNT_MAX, REACH_MEMBERS_MAX, REACH_RECORDS_MAX } from "./limits.ts";
+export { bareHello, probeMembership } from "./probe.ts";
 export { decodeReceipt, fitTips, isWithdrawal, mayOmitTips, type Receipt } from "./receipts/receipt.ts";
 export { ReceiptExchange } from "./receipts/receipt-exchange.ts";
 export { SyncSession, type SessionEnd, type SessionOptions, type SyncResult } from "./session.ts";

@@ -17,15 +17,7 @@ export async function probeMembership(
   signal.addEventListener("abort", abort);
   try {
     signal.throwIfAborted();
-    const hello = sync.Hello.create({
-      version: PROTOCOL_VERSION,
-      genesisHash,
-      fingerprint: new Uint8Array(SET_SUM_BYTES),
-      frontierDigest: new Uint8Array(HASH_BYTES),
-      level: STORE_LEVEL,
-      software: VERSION,
-    });
-    await channel.send(encodeFrame({ oneofKind: "hello", hello }));
+    await channel.send(encodeFrame({ oneofKind: "hello", hello: bareHello(genesisHash) }));
     for await (const frame of channel.frames)
       return decodeFrame(frame).oneofKind === "hello" ? "accepted" : "refused";
     return "closed";
@@ -36,4 +28,16 @@ export async function probeMembership(
     signal.removeEventListener("abort", abort);
     abort();
   }
+}
+
+/** A hello that names a store, and says nothing about its writes. */
+export function bareHello(genesisHash: Hash): sync.Hello {
+  return sync.Hello.create({
+    version: PROTOCOL_VERSION,
+    genesisHash,
+    fingerprint: new Uint8Array(SET_SUM_BYTES),
+    frontierDigest: new Uint8Array(HASH_BYTES),
+    level: STORE_LEVEL,
+    software: VERSION,
+  });
 }

@@ -108,12 +108,16 @@ export class Deposits implements NodeFeature {
     }
   }
 
-  /** A file counts from the request on, so that no transfer can exceed the quota. */
-  async #take(store: Store, peer: PubKey, { hash, size }: FileRef): Promise<boolean> {
+  async #take(store: Store, peer: PubKey, file: FileRef): Promise<boolean> {
+    if (store.roster.can(peer, "write")) return await this.keep(store, file);
+    return this.#tableOf(store.id).files.has(fileKeyOf(file));
+  }
+
+  /** Returns false if there is no room. A file counts from the request on, so that no transfer can exceed the quota. */
+  async keep(store: Store, { hash, size }: FileRef): Promise<boolean> {
     const table = this.#tableOf(store.id);
     const file = { hash: hash.slice(), size };
     const known = table.files.get(fileKeyOf(file));
-    if (!store.roster.can(peer, "write")) return known !== undefined;
     if (known === undefined && bytesOf(file) > this.#quota.roomBytes) {
       this.#onUnfit?.(Number(size));
       this.#onUnfit = undefined;

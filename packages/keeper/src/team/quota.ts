@@ -86,6 +86,11 @@ export class Quota implements NodeFeature {
     this.#publish();
   }
 
+  countWrites(id: StoreId, bytes: number): void {
+    this.#usageOf(id).logBytes += bytes;
+    this.#publish();
+  }
+
   /** Files that wait for their deletion do not count, up to the size of the quota. */
   setFileBytes(id: StoreId, bytes: number, unlistedBytes = 0): void {
     Object.assign(this.#usageOf(id), { fileBytes: bytes, unlistedBytes });
@@ -158,8 +163,7 @@ export class Quota implements NodeFeature {
     const allowance = this.roomBytes <= 0 ? this.#allowanceOf(session) : undefined;
     if (allowance !== undefined) this.#allowances.spend(allowance.name, bytes);
     if (allowance !== undefined && this.#isDiskFull) this.#allowances.spend(allowance.kind, bytes);
-    this.#usageOf(session.store.id).logBytes += bytes;
-    this.#publish();
+    this.countWrites(session.store.id, bytes);
   }
 
   #isRefusing(session: SessionPort): boolean {

@@ -288,6 +288,11 @@ export class Team {
           bars: (key) => this.bars([key]),
           withholds: (store) => this.#withholds(store),
           extendAppeal: (session) => [this.#quota.gateOf(session), pacer.extend(session)],
+          handovers: {
+            roomBytes: () => this.#quota.roomBytes,
+            countWrites: (store, bytes) => this.#quota.countWrites(store.id, bytes),
+            keepFile: (store, file) => this.#deposits.keep(store, file),
+          },
           paceJoin: pacer.join,
           assertMayEnrol: (root, key) => this.#assertMayEnrol(root, key),
           explainJoin: (request, answer) =>

@@ -3,14 +3,15 @@
  * decides.
  *
  * A member or keeper of that store gets a session, which `Connector` runs. Another peer may have sent an *appeal*:
- * proof that this node has missed its admission. It then gets a one-way session (`AppealSessions`). All others are
- * refused.
+ * proof that this node has missed its admission. It then gets a one-way session (`AppealSessions`). A former member
+ * may also ask for a *handover* of its last writes, which a feature answers. All others are refused.
  */
 import { equalBytes, type Clock, type Hash, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import type { Channel } from "@lattice/net";
 import type { sync } from "@lattice/proto";
 import { acceptSession } from "@lattice/sync";
+import type { Features } from "../feature.ts";
 import { AppealSessions, type AppealOptions, type Greeted } from "./appeal-sessions.ts";
 import type { PeeringsOptions } from "./peerings.ts";
 
@@ -22,14 +23,19 @@ export interface AcceptPolicy
   readonly whenOpen?: (genesisHash: Hash, peer: PubKey) => Promise<void> | undefined;
 }
 
+interface AcceptorOptions extends AcceptPolicy {
+  readonly clock: Clock;
+  readonly features: Features;
+}
+
 export class Acceptor {
-  readonly #options: AcceptPolicy & { readonly clock: Clock };
+  readonly #options: AcceptorOptions;
   readonly #appeals: AppealSessions;
   /** The channels whose hello has not come yet. They belong to no session, so `close` must abort them. */
   readonly #silent = new Set<Channel>();
   #isClosed = false;
 
-  constructor(options: AcceptPolicy & { readonly clock: Clock }) {
+  constructor(options: AcceptorOptions) {
     this.#options = options;
     this.#appeals = new AppealSessions(options);
   }
@@ -53,6 +59,7 @@ export class Acceptor {
         const store = storeOf(hello);
         if (store === undefined || this.#isClosed) return false;
         const greeted = { channel, hello, ...rest };
+        if (hello.handover === true) return this.#beginHandover(store, greeted);
         if (!this.#isPeer(store, channel.peer)) return this.#appeals.begin(store, greeted);
         start(store, greeted);
         return true;
@@ -73,6 +80,12 @@ export class Acceptor {
     this.#isClosed = true;
     for (const channel of this.#silent) channel.abort();
     return this.#appeals.end(() => true);
+  }
+
+  #beginHandover(root: Store, { channel, frames }: Greeted): boolean {
+    if (root.parent !== undefined || !root.system.isFormerMember(channel.peer)) return false;
+    void this.#options.features.emit("onHandover", root, channel, frames);
+    return true;
   }
 
   #isPeer(store: Store, peer: PubKey): boolean {

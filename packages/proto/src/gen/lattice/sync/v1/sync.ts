@@ -157,12 +157,6 @@ export interface Frame {
          */
         quota: Quota;
     } | {
-        oneofKind: "asksBack";
-        /**
-         * @generated from protobuf field: lattice.sync.v1.AsksBack asks_back = 25
-         */
-        asksBack: AsksBack;
-    } | {
         oneofKind: undefined;
     };
 }
@@ -259,11 +253,65 @@ export interface Hello {
      */
     quota?: boolean;
     /**
-     * The session is of a root store, and the sender exchanges AsksBack.
+     * No session follows: the sender was refused as removed, and wants to hand over its own writes. It gets a HandoverReply.
      *
-     * @generated from protobuf field: optional bool asks_back = 17
+     * @generated from protobuf field: optional bool handover = 16
      */
-    asksBack?: boolean;
+    handover?: boolean;
+}
+/**
+ * One step of a handover. With only the store, it asks where to begin. Each request gets a HandoverReply.
+ *
+ * @generated from protobuf message lattice.sync.v1.HandoverRequest
+ */
+export interface HandoverRequest {
+    /**
+     * Of the root in the hello, or of a store below it.
+     *
+     * @generated from protobuf field: bytes genesis_hash = 1
+     */
+    genesisHash: Uint8Array;
+    /**
+     * The sender's next writes.
+     *
+     * @generated from protobuf field: lattice.sync.v1.Batch writes = 2
+     */
+    writes?: Batch;
+    /**
+     * Offers a file. If that is accepted, its chunk list and its chunks follow, each as a frame, and get one more reply.
+     *
+     * @generated from protobuf field: optional bytes file_hash = 3
+     */
+    fileHash?: Uint8Array;
+    /**
+     * @generated from protobuf field: uint64 file_size = 4
+     */
+    fileSize: bigint;
+}
+/**
+ * No field has the number of one in Frame, so any other answer to the hello reads as a refusal.
+ *
+ * @generated from protobuf message lattice.sync.v1.HandoverReply
+ */
+export interface HandoverReply {
+    /**
+     * The sender has taken all of the request. Always set, because a frame must not be empty.
+     *
+     * @generated from protobuf field: optional bool is_accepted = 101
+     */
+    isAccepted?: boolean;
+    /**
+     * It has not, but may do so later.
+     *
+     * @generated from protobuf field: bool is_early = 102
+     */
+    isEarly: boolean;
+    /**
+     * The other side's own latest writes that the sender has, if it has asked where to begin.
+     *
+     * @generated from protobuf field: repeated lattice.sync.v1.Tip tips = 103
+     */
+    tips: Tip[];
 }
 /**
  * A keeper sends this when a session opens, when it starts or stops taking writes, and when the figures have changed.
@@ -303,29 +351,6 @@ export interface Quota {
      * @generated from protobuf field: optional bool has_removal = 6
      */
     hasRemoval?: boolean;
-}
-/**
- * Tells an admin that the sender has refused the join of a former member, who needs a readmission.
- *
- * @generated from protobuf message lattice.sync.v1.AsksBack
- */
-export interface AsksBack {
-    /**
-     * The former key that a readmission would name.
-     *
-     * @generated from protobuf field: bytes member = 1
-     */
-    member: Uint8Array;
-    /**
-     * How many grants that key had then. A further one has answered the request.
-     *
-     * @generated from protobuf field: uint32 grant_count = 2
-     */
-    grantCount: number;
-    /**
-     * @generated from protobuf field: uint32 age_ms = 3
-     */
-    ageMs: number;
 }
 /**
  * Asks for one part of the snapshot of the checkpoint in the other side's hello.
@@ -1356,8 +1381,7 @@ class Frame$Type extends MessageType<Frame> {
             { no: 21, name: "presence", kind: "message", oneof: "frame", T: () => Presence },
             { no: 22, name: "snapshot_request", kind: "message", oneof: "frame", T: () => SnapshotRequest },
             { no: 23, name: "snapshot_part", kind: "message", oneof: "frame", T: () => SnapshotPart },
-            { no: 24, name: "quota", kind: "message", oneof: "frame", T: () => Quota },
-            { no: 25, name: "asks_back", kind: "message", oneof: "frame", T: () => AsksBack }
+            { no: 24, name: "quota", kind: "message", oneof: "frame", T: () => Quota }
         ]);
     }
     create(value?: PartialMessage<Frame>): Frame {
@@ -1510,12 +1534,6 @@ class Frame$Type extends MessageType<Frame> {
                         quota: Quota.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).quota)
                     };
                     break;
-                case /* lattice.sync.v1.AsksBack asks_back */ 25:
-                    message.frame = {
-                        oneofKind: "asksBack",
-                        asksBack: AsksBack.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).asksBack)
-                    };
-                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1597,9 +1615,6 @@ class Frame$Type extends MessageType<Frame> {
         /* lattice.sync.v1.Quota quota = 24; */
         if (message.frame.oneofKind === "quota")
             Quota.internalBinaryWrite(message.frame.quota, writer.tag(24, WireType.LengthDelimited).fork(), options).join();
-        /* lattice.sync.v1.AsksBack asks_back = 25; */
-        if (message.frame.oneofKind === "asksBack")
-            AsksBack.internalBinaryWrite(message.frame.asksBack, writer.tag(25, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1629,7 +1644,7 @@ class Hello$Type extends MessageType<Hello> {
             { no: 13, name: "presence", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 14, name: "checkpoint", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
             { no: 15, name: "quota", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 17, name: "asks_back", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 16, name: "handover", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Hello>): Hello {
@@ -1694,8 +1709,8 @@ class Hello$Type extends MessageType<Hello> {
                 case /* optional bool quota */ 15:
                     message.quota = reader.bool();
                     break;
-                case /* optional bool asks_back */ 17:
-                    message.asksBack = reader.bool();
+                case /* optional bool handover */ 16:
+                    message.handover = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -1754,9 +1769,9 @@ class Hello$Type extends MessageType<Hello> {
         /* optional bool quota = 15; */
         if (message.quota !== undefined)
             writer.tag(15, WireType.Varint).bool(message.quota);
-        /* optional bool asks_back = 17; */
-        if (message.asksBack !== undefined)
-            writer.tag(17, WireType.Varint).bool(message.asksBack);
+        /* optional bool handover = 16; */
+        if (message.handover !== undefined)
+            writer.tag(16, WireType.Varint).bool(message.handover);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1767,6 +1782,137 @@ class Hello$Type extends MessageType<Hello> {
  * @generated MessageType for protobuf message lattice.sync.v1.Hello
  */
 export const Hello = /* @__PURE__ */ new Hello$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class HandoverRequest$Type extends MessageType<HandoverRequest> {
+    constructor() {
+        super("lattice.sync.v1.HandoverRequest", [
+            { no: 1, name: "genesis_hash", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "writes", kind: "message", T: () => Batch },
+            { no: 3, name: "file_hash", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "file_size", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 0 /*LongType.BIGINT*/ }
+        ]);
+    }
+    create(value?: PartialMessage<HandoverRequest>): HandoverRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.genesisHash = new Uint8Array(0);
+        message.fileSize = 0n;
+        if (value !== undefined)
+            reflectionMergePartial<HandoverRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: HandoverRequest): HandoverRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes genesis_hash */ 1:
+                    message.genesisHash = reader.bytes();
+                    break;
+                case /* lattice.sync.v1.Batch writes */ 2:
+                    message.writes = Batch.internalBinaryRead(reader, reader.uint32(), options, message.writes);
+                    break;
+                case /* optional bytes file_hash */ 3:
+                    message.fileHash = reader.bytes();
+                    break;
+                case /* uint64 file_size */ 4:
+                    message.fileSize = reader.uint64().toBigInt();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: HandoverRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes genesis_hash = 1; */
+        if (message.genesisHash.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.genesisHash);
+        /* lattice.sync.v1.Batch writes = 2; */
+        if (message.writes)
+            Batch.internalBinaryWrite(message.writes, writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        /* optional bytes file_hash = 3; */
+        if (message.fileHash !== undefined)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.fileHash);
+        /* uint64 file_size = 4; */
+        if (message.fileSize !== 0n)
+            writer.tag(4, WireType.Varint).uint64(message.fileSize);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.HandoverRequest
+ */
+export const HandoverRequest = /* @__PURE__ */ new HandoverRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class HandoverReply$Type extends MessageType<HandoverReply> {
+    constructor() {
+        super("lattice.sync.v1.HandoverReply", [
+            { no: 101, name: "is_accepted", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 102, name: "is_early", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 103, name: "tips", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Tip }
+        ]);
+    }
+    create(value?: PartialMessage<HandoverReply>): HandoverReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.isEarly = false;
+        message.tips = [];
+        if (value !== undefined)
+            reflectionMergePartial<HandoverReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: HandoverReply): HandoverReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* optional bool is_accepted */ 101:
+                    message.isAccepted = reader.bool();
+                    break;
+                case /* bool is_early */ 102:
+                    message.isEarly = reader.bool();
+                    break;
+                case /* repeated lattice.sync.v1.Tip tips */ 103:
+                    message.tips.push(Tip.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: HandoverReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* optional bool is_accepted = 101; */
+        if (message.isAccepted !== undefined)
+            writer.tag(101, WireType.Varint).bool(message.isAccepted);
+        /* bool is_early = 102; */
+        if (message.isEarly !== false)
+            writer.tag(102, WireType.Varint).bool(message.isEarly);
+        /* repeated lattice.sync.v1.Tip tips = 103; */
+        for (let i = 0; i < message.tips.length; i++)
+            Tip.internalBinaryWrite(message.tips[i], writer.tag(103, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.HandoverReply
+ */
+export const HandoverReply = /* @__PURE__ */ new HandoverReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class Quota$Type extends MessageType<Quota> {
     constructor() {
@@ -1851,69 +1997,6 @@ class Quota$Type extends MessageType<Quota> {
  * @generated MessageType for protobuf message lattice.sync.v1.Quota
  */
 export const Quota = /* @__PURE__ */ new Quota$Type();
-// @generated message type with reflection information, may provide speed optimized methods
-class AsksBack$Type extends MessageType<AsksBack> {
-    constructor() {
-        super("lattice.sync.v1.AsksBack", [
-            { no: 1, name: "member", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 2, name: "grant_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 3, name: "age_ms", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
-        ]);
-    }
-    create(value?: PartialMessage<AsksBack>): AsksBack {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.member = new Uint8Array(0);
-        message.grantCount = 0;
-        message.ageMs = 0;
-        if (value !== undefined)
-            reflectionMergePartial<AsksBack>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: AsksBack): AsksBack {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* bytes member */ 1:
-                    message.member = reader.bytes();
-                    break;
-                case /* uint32 grant_count */ 2:
-                    message.grantCount = reader.uint32();
-                    break;
-                case /* uint32 age_ms */ 3:
-                    message.ageMs = reader.uint32();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: AsksBack, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* bytes member = 1; */
-        if (message.member.length)
-            writer.tag(1, WireType.LengthDelimited).bytes(message.member);
-        /* uint32 grant_count = 2; */
-        if (message.grantCount !== 0)
-            writer.tag(2, WireType.Varint).uint32(message.grantCount);
-        /* uint32 age_ms = 3; */
-        if (message.ageMs !== 0)
-            writer.tag(3, WireType.Varint).uint32(message.ageMs);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
-}
-/**
- * @generated MessageType for protobuf message lattice.sync.v1.AsksBack
- */
-export const AsksBack = /* @__PURE__ */ new AsksBack$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class SnapshotRequest$Type extends MessageType<SnapshotRequest> {
     constructor() {

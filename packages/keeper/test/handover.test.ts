@@ -1,0 +1,193 @@
+/** A removed device hands over what it wrote before its removal. That stays cut until an admin keeps it. */
+import { sha256, utf8, type FileRef } from "@lattice/model";
+import { describe, expect, it } from "vitest";
+import {
+  contentOf,
+  exportOf,
+  importInto,
+  join,
+  put,
+  putFile,
+  readFile,
+} from "../../../test/harness/nodes/client-steps.ts";
+import type { Device } from "../../../test/harness/nodes/device.ts";
+import { Mesh } from "../../../test/harness/nodes/mesh.ts";
+import { DAY_MS } from "./kept-team.ts";
+import { founded, moment, onKeeper, TEAM, warningsOf } from "./scene.ts";
+
+const BEN = { ...TEAM, member: "ben" };
+const PHOTO = utf8("a photo");
+const SLOW_MS = 90_000;
+
+/** Ben has written once, and is offline. He reaches only the keeper afterwards, or only Ann. */
+async function offline(mesh: Mesh, how: Parameters<typeof founded>[1] & { meets?: string } = {}) {
+  const { ann, invite } = await founded(mesh, how);
+  const ben = await invite("ben");
+  await put(ben, "early");
+  await onKeeper(ben);
+  mesh.cut(ben, ann, mesh.keeper());
+  const reconnect = async (): Promise<void> => {
+    mesh.heal(ben, how.meets === "ann" ? ann : mesh.keeper());
+    ben.node.redial();
+    await mesh.pass(10_000);
+  };
+  return { ann, ben, reconnect };
+}
+
+function sizesOn({ node }: Device): number[] {
+  return ["team", "notes"].map((name) => node.open(name).history.local.summary().count);
+}
+
+function seqOn({ node }: Device, { self }: Device, store = "notes"): number | undefined {
+  return node.open(store).history.tips(self)[0]?.seq;
+}
+
+async function expectPhoto(device: Device, file: FileRef): Promise<void> {
+  expect(sha256(await readFile(device, file))).toEqual(sha256(PHOTO));
+}
+
+describe("a device that was offline during its removal", () => {
+  it.each([{ meets: "ann" }, { meets: "keeper" }, { meets: "keeper", windowMs: 30 * DAY_MS }])(
+    "hands over its writes and files, and gets nothing: %o",
+    async (how) => {
+      await using mesh = new Mesh();
+      const { ann, ben, reconnect } = await offline(mesh, how);
+      await put(ben, "water", "40");
+      const file = await putFile(ben, "photo", PHOTO);
+      await ann.client.store.revoke(BEN);
+      await put(ann, "secret");
+      await mesh.pass(2_000);
+      await put(ben, "afterwards");
+      const before = sizesOn(ben);
+      await reconnect();
+
+      expect(sizesOn(ben)).toEqual(before);
+      expect(warningsOf(ann)).toEqual([expect.stringContaining("has cut 2 earlier writes of ben")]);
+      expect(Object.keys(await contentOf(ann))).toEqual(["early", "secret"]);
+      await expect(ben.client.store.delete(TEAM)).rejects.toThrow("may exist only on this node");
+      await ben.stop();
+      const { stores } = await ann.client.store.keepWrites(BEN);
+      expect(stores).toMatchObject([{ keptCount: 2n, cutCount: 0n }]);
+      expect(Object.keys(await contentOf(ann))).toEqual(["early", "photo", "secret", "water"]);
+      await expectPhoto(ann, file);
+    },
+  );
+
+  it("hands over nothing after a removal as of a time", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, reconnect } = await offline(mesh);
+    await put(ben, "water");
+    await ann.client.store.revoke({ ...BEN, sinceMs: await moment(mesh) });
+    await reconnect();
+    expect([seqOn(ann, ben), warningsOf(ann)]).toEqual([1, []]);
+  });
+
+  it("hands over no change of the members, and nothing that follows one", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, reconnect } = await offline(mesh);
+    await put(ben, "data", "v", "team");
+    const dataSeq = ben.node.open("team").history.local.ownTip().seq;
+    await ben.client.store.addDevice(TEAM);
+    await put(ben, "later", "v", "team");
+    await ann.client.store.revoke(BEN);
+    await reconnect();
+    expect(seqOn(ann, ben, "team")).toBe(dataSeq);
+  });
+
+  it("takes at most half of the room on a keeper, however often it comes", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, reconnect } = await offline(mesh, { grant: { quotaBytes: 2 << 20 } });
+    for (let at = 0; at < 10; at++) await put(ben, `big ${at}`, "x".repeat(200_000));
+    await ann.client.store.revoke(BEN);
+    await reconnect();
+    const seq = seqOn(ann, ben)!;
+    expect(seq).toBeGreaterThan(1);
+    expect(seq).toBeLessThanOrEqual(6);
+    await Promise.all([ben.stop(), mesh.keeper().stop()]);
+    mesh.keeper().start();
+    await ben.start();
+    await mesh.pass(10_000);
+    await put(ann, "still", "x".repeat(200_000));
+    await onKeeper(ann);
+    expect(seqOn(ann, ben)).toBe(seq);
+  });
+
+  it("waits with a child until an admin has cut it", async () => {
+    await using mesh = new Mesh();
+    const { ann, invite } = await founded(mesh);
+    const ben = await invite("ben");
+    const phone = mesh.device("phone");
+    await (await phone.start()).setName("phone");
+    await join(phone, (await ben.client.store.addDevice(TEAM)).token);
+    await mesh.pass(3_000);
+    await ann.stop();
+    mesh.cut(phone, ann, ben, mesh.keeper());
+    await put(phone, "water");
+    await ben.client.store.revokeDevice({ ...TEAM, device: "phone" });
+    await mesh.pass(2_000);
+    mesh.heal(phone, mesh.keeper());
+    await mesh.pass(10_000);
+    expect(seqOn(ben, phone)).toBeUndefined();
+    await ann.start();
+    await mesh.until(() => expect(seqOn(ann, phone)).toBe(1), SLOW_MS);
+    expect(await contentOf(ann)).toEqual({});
+  });
+
+  it("hands over again after a readmission and a second removal", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, reconnect } = await offline(mesh);
+    await ann.client.store.revoke(BEN);
+    await reconnect();
+    await ann.client.store.readmit(BEN);
+    await reconnect();
+    mesh.cut(ben, mesh.keeper());
+    await put(ben, "water");
+    await ann.client.store.revoke(BEN);
+    await reconnect();
+    await ann.client.store.keepWrites(BEN);
+    expect(Object.keys(await contentOf(ann))).toEqual(["early", "water"]);
+  });
+});
+
+describe("the file of a cut write", () => {
+  it("reaches the keeper after a readmission, and outlasts its author", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, reconnect } = await offline(mesh);
+    const file = await putFile(ben, "photo", PHOTO);
+    await ann.client.store.revoke(BEN);
+    await ann.client.store.readmit(BEN);
+    await reconnect();
+    expect(Object.keys(await contentOf(ben))).toEqual(["early"]);
+    await onKeeper(ben);
+    await ben.stop();
+    await ann.client.store.keepWrites(BEN);
+    await expectPhoto(ann, file);
+  });
+
+  it("counts as only here, is in backups and is not freed, until a removal hands it over", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, reconnect } = await offline(mesh);
+    const file = await putFile(ben, "photo", PHOTO);
+    await ann.client.store.setRole({ ...BEN, role: "reader" });
+    // A keeper takes no file from a reader.
+    await reconnect();
+    expect(Object.keys(await contentOf(ben))).toEqual(["early"]);
+    const { custody } = ben.node;
+    expect((await custody.report(ben.node.open("team"))).onlyHereFileCount).toBe(1);
+    await (await ben.node.files!.of(ben.node.open("notes"))).free();
+
+    const backup = await exportOf(ben);
+    ben.loseDisk();
+    await ben.start();
+    await importInto(ben, backup);
+    await mesh.pass(5_000);
+    await expectPhoto(ben, file);
+
+    await ann.client.store.revoke(BEN);
+    await mesh.pass(10_000);
+    await expect(ben.client.store.delete(TEAM)).rejects.toThrow("photo");
+    await ben.stop();
+    await ann.client.store.keepWrites(BEN);
+    await expectPhoto(ann, file);
+  });
+});

@@ -1,0 +1,114 @@
+/**
+ * Counts what the devices of one person have handed over since the latest removal of one of them.
+ *
+ * The bound is for the whole person, who could otherwise multiply it by adding devices beforehand. Writes are counted in the
+ * logs, so those that other nodes have taken count too. Files stay where they were taken, so each node notes its own.
+ */
+import type { Store } from "@lattice/kernel";
+import { isWithinCut } from "@lattice/kernel/internal";
+import { bytesKey, compareBytes, toHex, type FileRef, type PubKey } from "@lattice/model";
+import { HANDOVER_BYTES_MAX, HANDOVER_FILE_BYTES_MIN, HANDOVER_OPEN_MS } from "../../../../limits.ts";
+import type { HandoverPorts } from "./handover-ports.ts";
+import { cutsOf, endedTermsOf, type Removal } from "./removal.ts";
+import { costOf } from "./screen-writes.ts";
+
+/** A setting of the inventory, as JSON. */
+interface Ledger {
+  /** When the handover ends. Absent until something is taken. */
+  endMs?: number;
+  fileBytes: number;
+  /** Whether each file that counts has arrived completely, by its name. */
+  readonly files: Record<string, boolean>;
+}
+
+export class Allowance {
+  /** The same for all devices of the person. */
+  readonly name: string;
+  readonly #root: Store;
+  readonly #keys: readonly PubKey[];
+  readonly #ports: HandoverPorts;
+  readonly #ledger: Ledger;
+  /** Undefined until the logs have been read. */
+  #writeBytes: number | undefined;
+
+  constructor(root: Store, { member }: Removal, ports: HandoverPorts) {
+    this.#root = root;
+    this.#keys = root.system.keysOf(member);
+    this.#ports = ports;
+    const ids = this.#keys.flatMap((key) => ports.membership.revocationsOf(root, key).map(({ id }) => id));
+    this.name = `handover/${toHex(ids.sort(compareBytes).at(-1)!)}`;
+    const stored = ports.inventory.setting(this.name);
+    this.#ledger = stored === undefined ? { fileBytes: 0, files: {} } : (JSON.parse(stored) as Ledger);
+  }
+
+  get isOpen(): boolean {
+    return this.#ports.clock.now() < (this.#ledger.endMs ?? Infinity);
+  }
+
+  leftBytes(): number {
+    // On a keeper, the whole handover gets at most half of the room that the team has now, so it cannot fill the quota.
+    const roomBytes = this.#ports.keeping?.handovers?.roomBytes() ?? Infinity;
+    return Math.min(HANDOVER_BYTES_MAX, roomBytes / 2) - this.#ledger.fileBytes - this.#countWrites();
+  }
+
+  /** Must be called before the log has them. */
+  noteWrites(cost: number): void {
+    this.#writeBytes = this.#countWrites() + cost;
+  }
+
+  hasFile(name: string): boolean {
+    return this.#ledger.files[name] === true;
+  }
+
+  /** Counts a file before its first byte, and only once if its transfer is repeated. Resolves with false if it does not fit. */
+  async beginFile(name: string, { size }: FileRef): Promise<boolean> {
+    if (name in this.#ledger.files) return true;
+    const cost = Math.max(Number(size), HANDOVER_FILE_BYTES_MIN);
+    if (cost > this.leftBytes()) return false;
+    this.#ledger.fileBytes += cost;
+    this.#ledger.files[name] = false;
+    await this.save();
+    return true;
+  }
+
+  endFile(name: string): Promise<void> {
+    this.#ledger.files[name] = true;
+    return this.save();
+  }
+
+  /** The first call starts the time that the handover has. With `isHostile`, that is over. */
+  save({ isHostile = false } = {}): Promise<void> {
+    const { clock, inventory } = this.#ports;
+    this.#ledger.endMs = isHostile ? 0 : (this.#ledger.endMs ?? clock.now() + HANDOVER_OPEN_MS);
+    return inventory.putSetting(this.name, JSON.stringify(this.#ledger));
+  }
+
+  #countWrites(): number {
+    const root = this.#root;
+    this.#writeBytes ??= [root, ...this.#ports.catalog.below(root)]
+      .flatMap((store) => this.#keys.map((key) => cutBytesOf(store, { root, key })))
+      .reduce((sum, bytes) => sum + bytes, 0);
+    return this.#writeBytes;
+  }
+}
+
+/** The cost of a former member's writes beyond the cuts of its last grant. */
+function cutBytesOf(store: Store, { root, key }: { root: Store; key: PubKey }): number {
+  const term = root.system.isFormerMember(key) ? endedTermsOf(root, key).at(-1) : undefined;
+  const cuts = term === undefined ? [] : cutsOf(store, term);
+  const { local } = store.history;
+  const seen = new Set<string>();
+  let bytes = 0;
+  for (const tip of local.tips(key)) {
+    // A walk ends at the genesis, whose `seq` is 0, or at the snapshot.
+    let write = local.get(tip.id)?.intention;
+    while (write?.seq && bytes <= HANDOVER_BYTES_MAX && !seen.has(bytesKey(write.id))) {
+      const { id, storePrev } = write;
+      if (cuts.every((tips) => isWithinCut(store, id, tips))) break;
+      seen.add(bytesKey(id));
+      bytes += costOf(write);
+      write = local.get(storePrev)?.intention;
+    }
+  }
+  return bytes;
+}
