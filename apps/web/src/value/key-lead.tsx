@@ -102,10 +102,14 @@ function Holders({
       lattice.store.holders({ store: id, hash, timestamp, ...(file && { file }) }, { signal }),
     refetchInterval: HOLDERS_POLL_MS,
   });
-  const hasKeepers = useStoreStatus(id).data?.keeperCount !== undefined;
+  const status = useStoreStatus(id).data;
+  const hasKeepers = status?.keeperCount !== undefined;
   // The space keeps the line, so that the buttons below do not move.
   if (data === undefined || isError) return "\u00a0";
   const { have, lack } = data;
+  // A former member never gets its cut, so it still shows such a write, which must not seem to be on its way.
+  if (status?.store?.outside === true && lack.length > 0)
+    return "This device is no longer a member. If the others lacked this write then, it has no effect unless an admin keeps it";
   const count = have.length + lack.length;
   if (lack.length === 0 && hasKeepers) return "Every device and keeper has it";
   if (lack.length === 0)
