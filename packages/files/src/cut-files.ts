@@ -33,7 +33,9 @@ export class CutFiles {
   references(): References {
     const ofState = this.#host.references();
     const isKept = (key: string): boolean => this.#notes.held.has(key) || this.#asked.has(key);
-    const added = [...(this.#host.cutReferences?.() ?? [])].filter(([key]) => isKept(key) && !ofState.has(key));
+    const added = [...(this.#host.cutReferences?.() ?? [])].filter(
+      ([key]) => isKept(key) && !ofState.has(key),
+    );
     if (added.length === 0) return ofState;
 
     const last = this.#joined;

@@ -32,7 +32,15 @@ import {
 import type { BlobStorage } from "./disk/blob-storage.ts";
 import { Audit } from "./audit.ts";
 import { Blobs, storeClosed } from "./disk/blobs.ts";
-import { chunkCountOf, decodeList, encodeList, invalidFile, keyOf, listOf, type BlobRef } from "./disk/chunk-list.ts";
+import {
+  chunkCountOf,
+  decodeList,
+  encodeList,
+  invalidFile,
+  keyOf,
+  listOf,
+  type BlobRef,
+} from "./disk/chunk-list.ts";
 import { Collector } from "./collector.ts";
 import { Copies } from "./copies.ts";
 import { CutFiles } from "./cut-files.ts";

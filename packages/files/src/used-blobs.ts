@@ -36,6 +36,11 @@ export class UsedBlobs {
     if (this.#used?.references === references && this.#used.ofCutWrites === ofCutWrites) return this.#used;
     const all = [...references.values(), ...(ofCutWrites?.values() ?? [])];
     const files = new Map(all.map(({ file }) => [listOf(file).name, file]));
-    return (this.#used = { references, ofCutWrites, files, names: await this.#blobs.namesOf(files.values()) });
+    return (this.#used = {
+      references,
+      ofCutWrites,
+      files,
+      names: await this.#blobs.namesOf(files.values()),
+    });
   }
 }

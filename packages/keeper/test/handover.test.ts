@@ -1,5 +1,16 @@
 /** A removed device hands over what it wrote before its removal. That stays cut until an admin keeps it. */
-import { sha256, utf8, type FileRef } from "@lattice/model";
+import {
+  encodeIntention,
+  makeId,
+  sha256,
+  signIntention,
+  utf8,
+  type FileRef,
+  type Hlc,
+  type IntentionFields,
+} from "@lattice/model";
+import { sync } from "@lattice/proto";
+import { bareHello, encodeFrame, SYNC_PROTOCOL } from "@lattice/sync";
 import { describe, expect, it } from "vitest";
 import {
   contentOf,
@@ -146,6 +157,71 @@ describe("a device that was offline during its removal", () => {
     await reconnect();
     await ann.client.store.keepWrites(BEN);
     expect(Object.keys(await contentOf(ann))).toEqual(["early", "water"]);
+  });
+});
+
+describe("a removed device with modified software", () => {
+  /** It speaks to the keeper itself. `next` makes a write that continues its chain in the child. */
+  async function modified(mesh: Mesh) {
+    const { ann, ben } = await offline(mesh);
+    await put(ben, "water");
+    const { id: storeId, genesisHash, history } = ben.node.open("notes");
+    const honest = history.local.get(history.local.ownTip().id)!.intention;
+    const hello = { ...bareHello(ben.node.open("team").genesisHash), handover: true };
+    await ben.stop();
+    await mesh.pass(1_000);
+    await ann.client.store.revoke(BEN);
+    await mesh.pass(2_000);
+    mesh.heal(ben, mesh.keeper());
+
+    const transport = mesh.transport("ben");
+    const [{ addresses }] = (await ann.client.store.listKeepers(TEAM)).keepers as [{ addresses: string[] }];
+    const connect = async () => {
+      const channel = await transport.open(mesh.keeper().self, SYNC_PROTOCOL, { addresses });
+      const frames = channel.frames[Symbol.asyncIterator]();
+      const say = async (frame: Uint8Array): Promise<boolean | undefined> => {
+        await channel.send(frame);
+        const next = await frames.next().catch(() => undefined);
+        return next?.done === false ? sync.HandoverReply.fromBinary(next.value).isAccepted : undefined;
+      };
+      const ask = (fields: Partial<sync.HandoverRequest>) =>
+        say(sync.HandoverRequest.toBinary({ genesisHash, fileSize: 0n, ...fields }));
+      return { isOpen: await say(encodeFrame({ oneofKind: "hello", hello })), say, ask, channel };
+    };
+    const like = (fields: Partial<IntentionFields>, signer = mesh.signer("ben")) => {
+      const { body, hash } = encodeIntention({ ...honest, storeId, ...fields });
+      return { writes: { bodies: [body], signatures: [signIntention(signer, hash)] } };
+    };
+    return { ann, ben, honest, connect, like, [Symbol.asyncDispose]: () => transport.close() };
+  }
+
+  it("hands over no write of others, no fork, no write that would float, and no other content", async () => {
+    await using mesh = new Mesh();
+    await using all = await modified(mesh);
+    const { ann, ben, honest, connect, like } = all;
+    const { say, ask } = await connect();
+    const [, count] = sizesOn(ann);
+    expect(await ask(like({ author: ann.self }, mesh.signer("laptop")))).toBe(false);
+    expect(await ask(like({ condition: [makeId(honest.timestamp, honest.hash)] }))).toBe(false);
+    expect(await ask(like({}))).toBe(true);
+    expect(await ask(like({ timestamp: (honest.timestamp + 1n) as Hlc }))).toBe(false);
+    expect(await ask({ fileHash: honest.hash, fileSize: 64n << 20n })).toBe(false);
+    expect(await ask({ fileHash: honest.hash, fileSize: 1n })).toBe(true);
+    expect(await say(PHOTO)).toBeUndefined();
+    await mesh.pass(2_000);
+    expect([sizesOn(ann)[1], seqOn(ann, ben)]).toEqual([count! + 1, 2]);
+  });
+
+  it.each(["a forgery", "a week"])("is turned away after %s", async (cause) => {
+    await using mesh = new Mesh();
+    await using all = await modified(mesh);
+    const { ask, channel } = await all.connect();
+    const isForgery = cause === "a forgery";
+    expect(await ask(all.like({}, mesh.signer(isForgery ? "laptop" : "ben")))).toBe(!isForgery);
+    channel.abort();
+    if (!isForgery) mesh.skip(7 * DAY_MS);
+    await mesh.pass(1_000);
+    expect((await all.connect()).isOpen).toBe(false);
   });
 });
 

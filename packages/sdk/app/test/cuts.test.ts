@@ -6,10 +6,14 @@ import { z } from "zod";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { allOf } from "../../../../test/harness/nodes/steps.ts";
 import { kvstore } from "@lattice/kvstore";
-import { defineApp, problemOf, table, type Problem } from "../src/index.ts";
+import { defineApp, file, problemOf, table, type Problem } from "../src/index.ts";
 
 const titled = { title: z.string() };
-const tables = { tasks: table(titled), rules: table(titled, { write: "admins" }) };
+const tables = {
+  tasks: table(titled),
+  rules: table(titled, { write: "admins" }),
+  scans: table({ scan: file() }),
+};
 const codesOf = (problems: readonly Problem[]) => [...new Set(problems.map(({ code }) => code))];
 
 async function scene() {
@@ -178,6 +182,46 @@ it("reports and keeps the earlier writes of a lowered admin, but not the later o
   await ann.store.operations.keepWrites({ member: "ben", untilMs: Math.floor(mesh.clock.now()) });
   await ann.synced();
   expect(await ann.tables.rules.query().ready()).toMatchObject([{ title: "before" }]);
+});
+
+it("tells the admin of what a removed page has written offline, and keeps it on request", async () => {
+  await using all = await scene();
+  const { mesh, keeper, ann, join, stateOf } = all;
+  const ben = await join("ben", await ann.invite());
+  mesh.cut(mesh.device("ben"), keeper);
+  await ben.tables.tasks.insert({ title: "offline" });
+  await ann.remove("ben");
+  await ann.tables.tasks.insert({ title: "secret" });
+  mesh.heal(mesh.device("ben"), keeper);
+  await mesh.pass(10_000);
+  const { tasks, problems } = await stateOf(ann);
+  expect([tasks, codesOf(problems)]).toEqual([["ben", "secret"], expect.arrayContaining(["writes-missed"])]);
+  expect(
+    await ann.keepWrites(problems.find(({ code }) => code === "writes-missed")!.advice[0]!.subject!),
+  ).toBe(1);
+  expect((await stateOf(ann)).tasks).toEqual(["ben", "offline", "secret"]);
+  expect(await ben.tables.tasks.count()).toBe(2);
+});
+
+it("a readmitted page passes the file of its cut write on before its account goes", async () => {
+  await using all = await scene();
+  const { mesh, keeper, on, ann, stateOf } = all;
+  const app = await on("ben");
+  const ben = await app.join(await ann.invite());
+  const phrase = await savedPhrase(app);
+  await ben.confirmed();
+  mesh.cut(mesh.device("ben"), keeper);
+  await ben.tables.scans.insert({ scan: await ben.upload(new Blob(["%PDF"]), { name: "lease.pdf" }) });
+  await ann.remove("ben");
+  await ann.readmit((await ann.formerMembers.ready())[0]!);
+  mesh.heal(mesh.device("ben"), keeper);
+  await mesh.pass(10_000);
+  expect(await ben.tables.scans.count()).toBe(0);
+  await app.account.delete({ phrase });
+  const { problems } = await stateOf(ann);
+  await ann.keepWrites(problems.find(({ code }) => code === "writes-missed")!.advice[0]!.subject!);
+  const [row] = await ann.tables.scans.list();
+  expect(await (await row!.scan!.blob()).text()).toBe("%PDF");
 });
 
 async function savedPhrase({ account }: Awaited<ReturnType<typeof scene>>["phone"]): Promise<string> {

@@ -1,8 +1,8 @@
 /**
  * Judges this device's copies of its *former* teams: those that it is leaving, has left, or was removed from.
  *
- * Members take nothing from a device that is out. If it was offline when that happened, its last writes and files are
- * *stranded*: no recovery brings them back, and only this copy or a backup of it has them.
+ * Members confirm nothing for a device that is out. If it was offline when that happened, its last writes and files are
+ * *stranded*: no recovery brings them back unless an admin keeps them, and only this copy or a backup is sure to have them.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";

@@ -25,7 +25,8 @@ export function removalOf(root: Store, member: PubKey, membership: Membership): 
   const last = terms.at(-1);
   if (last === undefined || !system.isFormerMember(member)) return undefined;
   // A later grant that only a step down has ended has no cut, so a write that is dated back would count under it.
-  if (system.standingOf(member)!.terms.filter(({ role }) => mayWrite(role)).length > terms.length) return undefined;
+  if (system.standingOf(member)!.terms.filter(({ role }) => mayWrite(role)).length > terms.length)
+    return undefined;
 
   const [firstId] = last.revocations.map(({ id }) => id).sort(compareBytes);
   const isDistrusted = system
@@ -48,7 +49,9 @@ export function endedTermsOf({ system }: Store, member: PubKey): EndedTerm[] {
 /** The last writes that stay under a grant, for each of its revocations that has a cut in this store. */
 export function cutsOf({ system, parent }: Store, { term, revocations }: EndedTerm): IntentionId[][] {
   return revocations.flatMap(({ name }) => {
-    const cut = parent ? system.cutOf(name) : term.revocations.find((each) => equalBytes(each.name, name))?.cut;
+    const cut = parent
+      ? system.cutOf(name)
+      : term.revocations.find((each) => equalBytes(each.name, name))?.cut;
     return cut ? [tipsOfWrites(cut) as IntentionId[]] : [];
   });
 }

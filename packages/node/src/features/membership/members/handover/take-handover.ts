@@ -87,7 +87,8 @@ class Taker {
     if (!isCutIn(store, removal)) return EARLY;
 
     if (writes !== undefined) return await this.#takeWrites(store, writes, removal);
-    if (fileHash !== undefined) return await this.#takeFile(store, { hash: fileHash.slice(), size: fileSize });
+    if (fileHash !== undefined)
+      return await this.#takeFile(store, { hash: fileHash.slice(), size: fileSize });
     return { ...ACCEPTED, tips: store.history.tips(peer) };
   }
 
