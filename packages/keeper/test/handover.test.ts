@@ -154,7 +154,11 @@ describe("a device that was offline during its removal", () => {
     mesh.cut(ben, mesh.keeper());
     await put(ben, "water");
     await ann.client.store.revoke(BEN);
+    await mesh.pass(2_000);
+    await ann.stop();
     await reconnect();
+    // Only the keeper has the write, so the call must sync first.
+    await ann.start();
     await ann.client.store.keepWrites(BEN);
     expect(Object.keys(await contentOf(ann))).toEqual(["early", "water"]);
   });
@@ -175,7 +179,7 @@ describe("a removed device with modified software", () => {
     mesh.heal(ben, mesh.keeper());
 
     const transport = mesh.transport("ben");
-    const [{ addresses }] = (await ann.client.store.listKeepers(TEAM)).keepers as [{ addresses: string[] }];
+    const { addresses } = (await ann.client.store.listKeepers(TEAM)).keepers[0]!;
     const connect = async () => {
       const channel = await transport.open(mesh.keeper().self, SYNC_PROTOCOL, { addresses });
       const frames = channel.frames[Symbol.asyncIterator]();

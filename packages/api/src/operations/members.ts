@@ -131,7 +131,7 @@ export const members: Operations<"members"> = {
         untilMs: Number(untilMs) || undefined,
         isDryRun,
       };
-      const { stores } = await roles.keep(root, keeping);
+      const { stores } = await roles.keep(root, keeping, signal);
       return {
         name: found.length > 1 ? found[0].personName : memberLabel(found[0]),
         stores: stores.map((each) =>

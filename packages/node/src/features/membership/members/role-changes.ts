@@ -143,8 +143,11 @@ export class RoleChanges {
   }
 
   /** Lets writes count again that a revocation has cut only because the revoker had not seen them. */
-  keep(store: Store, request: KeepRequest): Promise<Kept> {
-    return keepWrites(this.#options.catalog.openRootOf(store), request, this.#options);
+  async keep(store: Store, request: KeepRequest, signal: AbortSignal): Promise<Kept> {
+    const root = this.#options.catalog.openRootOf(store);
+    // The writes may have reached only a keeper so far, as when this node has just started.
+    await syncBeforeCut(root, { signal }, this.#options);
+    return await keepWrites(root, request, this.#options);
   }
 
   /** Gives a former member a role again, by default its last one. */
