@@ -13,6 +13,7 @@ export {
   isBatch,
   isAddressBook,
   isList,
+  isTip,
   toBatchFrame,
   toBatchMessage,
   type Frame,

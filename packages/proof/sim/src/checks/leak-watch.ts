@@ -1,6 +1,7 @@
 /** Checks that a node that knows of a removal sends no more intentions to that member, directly or through a relay. */
-import type { Hash } from "@lattice/model";
+import { equalBytes, type Hash } from "@lattice/model";
 import type { Channel } from "@lattice/net";
+import { sync } from "@lattice/proto";
 import { decodeFrame, SYNC_PROTOCOL } from "@lattice/sync";
 import type { Machine } from "../machine.ts";
 import { Violation } from "../violation.ts";
@@ -12,6 +13,11 @@ export function watchLeaks(machine: Machine, channel: Channel, fail: (violation:
   let genesisHash: Hash | undefined;
   const check = (bytes: Uint8Array): void => {
     if (genesisHash === undefined) {
+      // The side that takes a handover sends no hello, and only replies.
+      const { isAccepted, tips } = sync.HandoverReply.fromBinary(bytes);
+      if (tips.some(({ author }) => !equalBytes(author, channel.peer)))
+        fail(new Violation("secrecy", `${machine.name} told a removed member of the writes of others`));
+      if (isAccepted !== undefined) return;
       const first = decodeFrame(bytes);
       if (first.oneofKind === "hello") genesisHash = first.hello.genesisHash as Hash;
       return;

@@ -8,7 +8,14 @@
 import type { Store, Tip } from "@lattice/kernel";
 import { bytesKey, equalBytes, withTimeout, type PubKey } from "@lattice/model";
 import { decodeBounded, sync } from "@lattice/proto";
-import { bareHello, encodeFrame, FRAME_FIELD_COUNT_MAX, SYNC_PROTOCOL, toBatchMessage } from "@lattice/sync";
+import {
+  bareHello,
+  encodeFrame,
+  FRAME_FIELD_COUNT_MAX,
+  isTip,
+  SYNC_PROTOCOL,
+  toBatchMessage,
+} from "@lattice/sync";
 import { DIAL_WAIT_MS } from "../../../../limits.ts";
 import type { HandoverPorts } from "./handover-ports.ts";
 import { TimedChannel } from "./timed-channel.ts";
@@ -109,6 +116,6 @@ class Giver {
   async #reply(): Promise<Reply> {
     const reply = decodeBounded(sync.HandoverReply, await this.#channel.receive(), FRAME_FIELD_COUNT_MAX);
     this.isEarly ||= reply.isEarly;
-    return { isAccepted: reply.isAccepted === true, tips: reply.tips as Tip[] };
+    return { isAccepted: reply.isAccepted === true, tips: reply.tips.filter(isTip) as Tip[] };
   }
 }
