@@ -84,6 +84,21 @@ describe("a device that was offline during its removal", () => {
     },
   );
 
+  it("hands over in a run of one command", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben } = await offline(mesh);
+    const file = await putFile(ben, "photo", PHOTO);
+    await ben.stop();
+    await ann.client.store.revoke(BEN);
+    await mesh.pass(2_000);
+    mesh.heal(ben, mesh.keeper());
+    const node = await ben.start();
+    await node.sync(node.open("team"));
+    await ben.stop();
+    await ann.client.store.keepWrites(BEN);
+    await expectPhoto(ann, file);
+  });
+
   it("hands over nothing after a removal as of a time", async () => {
     await using mesh = new Mesh();
     const { ann, ben, reconnect } = await offline(mesh);

@@ -106,7 +106,7 @@ export const HANDOVER_WAIT_MS = MINUTE_MS;
 /** The longest pause before a removed device tries a handover again. */
 export const HANDOVER_PAUSE_MS_MAX = 15 * MINUTE_MS;
 /** How long a node that closes lets its own handovers go on. */
-export const HANDOVER_CLOSE_MS = 2_000;
+export const HANDOVER_CLOSE_MS = 5_000;
 /** How long admins are shown that a former member asks to come back. */
 export const ASKS_BACK_MS = 3 * DAY_MS;
 /** The first and the longest pause before a waiting node asks for receipts again. */

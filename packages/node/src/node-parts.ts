@@ -44,6 +44,8 @@ export function assembleNode(options: NodeOptions): NodeParts {
 async function close(parts: NodeParts): Promise<void> {
   const { stores, startup, maintenance, events, features, connector, transport, inventory } = parts;
 
+  const giving = parts.handovers.whenGiven();
+  if (giving !== undefined) await giving;
   stores.end();
   const opening = startup.stop();
   const stopped = maintenance.close();

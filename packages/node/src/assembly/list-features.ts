@@ -9,7 +9,6 @@ import { dataChildGuard } from "../features/membership/account/data-store.ts";
 import { AdminWatch } from "../features/membership/lockout/admin-watch.ts";
 import { CutFindings } from "../features/membership/members/follow-up/cut-findings.ts";
 import { memberFollowUp } from "../features/membership/members/follow-up/member-follow-up.ts";
-import { Handovers } from "../features/membership/members/handover/handovers.ts";
 import { keysFirst } from "../features/secrecy/circles/keys-first.ts";
 import { pushTrees } from "../sessions/push-trees.ts";
 import { sessionEvents } from "../sessions/session-events.ts";
@@ -24,7 +23,7 @@ import type { TopParts } from "./top-parts.ts";
 export function listFeatures(
   parts: NodePorts & StoreParts & SessionParts & DataParts & MemberParts & TopParts,
 ): NodeFeature[] {
-  const { clock, random, logged, features, events, keeping, reach } = parts;
+  const { clock, random, logged, features, events } = parts;
   const { inventory, catalog, stores, adoption, membership, startup, connector } = parts;
   const { account, upgrades, holdings, fetchModes, files, childCuts, departures, soleKeys } = parts;
   return [
@@ -33,7 +32,7 @@ export function listFeatures(
     parts.totals,
     parts.lifecycle,
     dataChildGuard(catalog),
-    reach,
+    parts.reach,
     { extend: (session) => new PresenceExtension(session) },
     parts.receipts,
     { extend: (session) => keysFirst(session, parts) },
@@ -47,16 +46,7 @@ export function listFeatures(
     parts.returns,
     departures,
     new CutFindings({ account, catalog, clock, membership }),
-    new Handovers({
-      clock,
-      keeping,
-      inventory,
-      catalog,
-      membership,
-      holdings,
-      files,
-      dialler: reach.dialler,
-    }),
+    parts.handovers,
     parts.clockWarnings,
     memberFollowUp({ random, catalog, connector, startup, childCuts, departures }),
     soleKeys,

@@ -8,6 +8,7 @@ import { Lifecycle } from "../features/membership/lifecycle/lifecycle.ts";
 import { StoreFactory } from "../features/membership/lifecycle/store-factory.ts";
 import { ChildCuts } from "../features/membership/members/child-cuts.ts";
 import { Departures } from "../features/membership/members/departures.ts";
+import { Handovers } from "../features/membership/members/handover/handovers.ts";
 import { Migration } from "../features/membership/people/migration/migration.ts";
 import { People } from "../features/membership/people/people.ts";
 import { Retirements } from "../features/membership/retirements/retirements.ts";
@@ -23,6 +24,7 @@ export interface MemberParts {
   readonly migration: Migration;
   readonly childCuts: ChildCuts;
   readonly departures: Departures;
+  readonly handovers: Handovers;
   readonly lifecycle: Lifecycle;
   readonly factory: StoreFactory;
   readonly pruning: Pruning;
@@ -77,6 +79,18 @@ export function makeMemberParts(
     logged,
     // The two need each other: a departure can end by deleting the copy, and a deletion asks whether this node has left.
     lifecycle: { delete: (entry, how) => lifecycle.delete(entry, how) },
+  });
+
+  const { dialler } = reach;
+  const handovers = new Handovers({
+    clock,
+    keeping,
+    inventory,
+    catalog,
+    membership,
+    holdings,
+    files,
+    dialler,
   });
 
   const lifecycle = new Lifecycle({ catalog, stores, adoption, membership, holdings, copyGuard, departures });
@@ -148,5 +162,16 @@ export function makeMemberParts(
     isOutdated: (store, peer) => upgrades.isOutdated(store, peer),
   });
 
-  return { people, migration, childCuts, departures, lifecycle, factory, pruning, retirements, peerStates };
+  return {
+    people,
+    migration,
+    childCuts,
+    departures,
+    handovers,
+    lifecycle,
+    factory,
+    pruning,
+    retirements,
+    peerStates,
+  };
 }

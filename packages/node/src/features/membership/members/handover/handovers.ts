@@ -66,11 +66,17 @@ export class Handovers implements NodeFeature {
     }
   }
 
-  /** A program that runs for one command ends right after the refusal, so its handovers get a moment. */
-  async stop(): Promise<void> {
+  /**
+   * Gives the running handovers a moment, because a program that runs for one command ends right after the refusal. Undefined if
+   * there are none.
+   */
+  whenGiven(): Promise<unknown> | undefined {
+    if (this.#giving.size === 0) return undefined;
     const limit = { clock: this.#ports.clock, timeoutMs: HANDOVER_CLOSE_MS };
-    if (this.#giving.size > 0)
-      await withTimeout(limit, (over) => Promise.race([Promise.allSettled(this.#giving), nextAbort(over)]));
+    return withTimeout(limit, (over) => Promise.race([Promise.allSettled(this.#giving), nextAbort(over)]));
+  }
+
+  stop(): void {
     this.#stopping.abort();
   }
 }
