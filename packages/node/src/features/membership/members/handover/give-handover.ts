@@ -2,7 +2,7 @@
  * The removed device's side of a handover. It offers its own writes in each store, and then the files that no member is known to
  * hold. The peer decides what it takes.
  *
- * A handover is no receipt, because the writes are cut and the peer may free their files. So this node still counts all of it as
+ * A handover is not a receipt, because the writes are cut and the peer may free their files. So this node still counts all of it as
  * unconfirmed, and does not give up its copy without `force`.
  */
 import type { Store, Tip } from "@lattice/kernel";
