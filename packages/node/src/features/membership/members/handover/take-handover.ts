@@ -6,7 +6,6 @@
  *  2. A store takes nothing before it has the revocation's cut. So no write counts, and no later cut keeps one unasked.
  *  3. All that is taken fits into the `Allowance`.
  */
-import { fileKeyOf } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
 import { equalBytes, isFileRef, toHex, type FileRef, type PubKey } from "@lattice/model";
 import { decodeBounded, sync } from "@lattice/proto";
@@ -117,7 +116,7 @@ class Taker {
     const { channel, allowance } = this.#handover;
     const { files: all, keeping } = this.#ports;
     if (all === undefined || store.type.files === undefined || !isFileRef(file)) return REFUSED;
-    const name = `${toHex(store.id)}/${fileKeyOf(file)}`;
+    const name = `${toHex(store.id)}/${toHex(file.hash)}-${file.size}`;
     if (allowance.hasFile(name)) return REFUSED;
     const files = await all.of(store);
     if (!(await files.hasRoomFor(file))) return EARLY;
