@@ -20,11 +20,11 @@ import {
   put,
   putFile,
   readFile,
-} from "../../../test/harness/nodes/client-steps.ts";
-import type { Device } from "../../../test/harness/nodes/device.ts";
-import { Mesh } from "../../../test/harness/nodes/mesh.ts";
-import { DAY_MS } from "./kept-team.ts";
-import { founded, moment, onKeeper, TEAM, warningsOf } from "./scene.ts";
+} from "../../../../test/harness/nodes/client-steps.ts";
+import type { Device } from "../../../../test/harness/nodes/device.ts";
+import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { DAY_MS } from "../kept-team.ts";
+import { founded, moment, onKeeper, TEAM, warningsOf } from "../scene.ts";
 
 const BEN = { ...TEAM, member: "ben" };
 const PHOTO = utf8("a photo");
