@@ -43,10 +43,8 @@ test("no key, row or file is lost when machines die", { timeout: 900_000 }, asyn
     if (name === "fifth")
       await next.answer("account", "recover", `${source.host}:${await source.port()}`, ...phrase);
     else await link(source, next);
-    const removal = ["account", "remove-device", dying.name, ...phrase];
-    if (dying.name === "first")
-      expect((await next.run(removal)).err).toMatch(/second, third will be removed too.*--keep/);
-    await next.answer(...removal, ...alive.flatMap((each) => ["--keep", each.name]));
+    const removed = await next.answer("account", "remove-device", dying.name, ...phrase);
+    expect(removed).toContain(`account: ${dying.name} removed`);
     await copied(source, [next]);
     alive.push(next);
     expect((await next.run(["account", "status"])).err).toBe("");

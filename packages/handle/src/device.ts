@@ -235,7 +235,7 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   /** Like `invite`, for another device of the same person. Every member may do that. It is valid for ten minutes. */
   addDevice(options?: Pick<InviteOptions, "page"> & SignalOptions): Promise<string>;
   /**
-   * Removes one device, and those that it has added. `device` is the name of an own device, a name such as "Ben (phone)", or a key.
+   * Removes one device, and with `since` also those that it has added. `device` is the name of an own device, a name such as "Ben (phone)", or a key.
    * An older device of the same person needs the phrase; without it, the call throws `permission-denied`.
    */
   removeDevice(device: string, options: RemoveDeviceOptions & DryRun): Promise<Problem[]>;

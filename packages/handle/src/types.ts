@@ -234,7 +234,7 @@ export interface DryRun {
 export interface RemoveDeviceOptions extends PhraseOptions {
   /** When the device was lost: a date, or milliseconds since 1970. Its later writes stop counting. Default: now. */
   readonly since?: Date | number | undefined;
-  /** Devices that stay although the removed one has added them. This device always stays. */
+  /** With `since`, the devices that the removed one has added go too, except these and this device. */
   readonly keep?: readonly string[] | undefined;
   /** Keeps the people whom the device has admitted since then. If there are any, the call needs this or `force`. */
   readonly keepAdmitted?: boolean | undefined;

@@ -31,7 +31,7 @@ export const KEEP_FLAG: Flag = {
   name: "keep",
   value: "DEVICE",
   repeated: true,
-  help: "keep this device, although the removed one has added it",
+  help: "with --since: keep this device, although the removed one has added it",
   completes: "device",
 };
 

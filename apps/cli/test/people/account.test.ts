@@ -204,7 +204,8 @@ it("leads a device back that a removal has taken along", async () => {
   expect(await said(`account join ${link} --yes`)).toMatch(/already used: .*"account link"/);
   await phone.answer("account", "join", await old.answer("account", "link", "--no-wait"), "--yes");
   await old.stop();
-  const removal = await desk.run(["account", "remove-device", "old", "--yes", "--phrase-file", paper]);
+  const theft = ["--since", new Date().toISOString(), "--yes", "--phrase-file", paper];
+  const removal = await desk.run(["account", "remove-device", "old", ...theft]);
   expect(removal.err).toContain('to bring back phone, run "account recover" there');
   const late = await desk.run(["account", "remove-device", "old", "--keep", "phone", "--yes"]);
   expect([late.code, late.err]).toEqual([

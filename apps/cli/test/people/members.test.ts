@@ -59,9 +59,11 @@ test("an older device needs the phrase to be removed, and --keep spares one that
   expect(
     await phone.refusal("peer revoke laptop --yes --phrase", { env: { LATTICE_PHRASE: mistyped } }),
   ).toContain('"sausage"');
-  expect(await phone.answer("peer revoke laptop --phrase --dry-run")).toMatch(/^devices .*\n +ann \(/m);
-  expect(await phone.refusal("peer revoke laptop --phrase")).toContain("ann (tablet) will be removed too");
-  await phone.answer("peer revoke laptop --phrase --keep tablet");
+  expect(await phone.answer("peer revoke laptop --phrase --dry-run")).not.toMatch(/^devices /m);
+  const stolen = `peer revoke laptop --phrase --since ${new Date().toISOString()}`;
+  expect(await phone.answer(`${stolen} --dry-run`)).toMatch(/^devices .*\n +ann \(/m);
+  expect(await phone.refusal(stolen)).toContain("ann (tablet) will be removed too");
+  await phone.answer(`${stolen} --keep tablet`);
   expect(await phone.answer("peer list")).toMatch(AFTER_LAPTOP);
 });
 

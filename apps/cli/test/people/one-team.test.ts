@@ -36,8 +36,10 @@ test("peer revoke removes one device by its name, and the account does not admit
   const tablet = await link(phone, "tablet");
   await laptop.answer("store sync");
   expect(await phone.answer("peer list")).toMatch(/├─ laptop .*\(removing it needs the phrase\)\n/);
-  expect(await laptop.refusal("peer revoke ann (phone)")).toContain("ann (tablet) will be removed too");
-  const { out, err } = await laptop.run("peer revoke phone --keep tablet --force");
+  expect(await laptop.refusal("peer revoke ann (phone) --since 1h")).toContain(
+    "ann (tablet) will be removed too",
+  );
+  const { out, err } = await laptop.run("peer revoke phone --force");
   expect(out).toContain("ann (phone): owner -> not a member");
   expect(err).toContain("the device stays in your account");
   const key = toHex(tablet.runtime.node.self).slice(0, 8);

@@ -223,7 +223,7 @@ it("names the devices that only a team has, and keeps them on request", async ()
   await allOf((await started(mesh, "desktop")).client.node.join({ token }));
   await mesh.pass(5_000);
   const tablet = await recover();
-  const request = { device: "laptop", phrase, force: true };
+  const request = { device: "laptop", phrase, force: true, sinceMs: BigInt(Math.floor(mesh.clock.now())) };
   expect((await tablet.client.node.removeFromAccount({ ...request, dryRun: true })).teams).toMatchObject([
     { removal: { devices: ["laptop", "desktop"] } },
   ]);

@@ -303,8 +303,8 @@ export interface Team<Schema extends AppSchema = AppSchema>
    */
   readonly addDevice: (options?: Pick<InviteOptions, "page"> & SignalOptions) => Promise<string>;
   /**
-   * Removes one device, and the devices that it has added. Removing an own device that is older than this one needs the
-   * phrase.
+   * Removes one device, and with `since` also those that it has added. Removing an own device that is older than this
+   * one needs the phrase.
    */
   readonly removeDevice: Cutting<
     [device: MemberDevice | string],

@@ -102,7 +102,7 @@ export const accountCommands: readonly Command[] = [
     path: ["account", "remove-device"],
     json: "RemoveFromAccountReply",
     group: "account",
-    summary: "Remove a device, and those that it has added, from all teams",
+    summary: "Remove a device from the account and all teams",
     positionals: [{ name: "device", completes: "device" }],
     flags: [
       KEEP_FLAG,

@@ -29,6 +29,31 @@ it("says what it has done, and keeps every failure and warning, if some teams fa
     expect(problem.text).toContain(words);
 });
 
+it("keeps the devices that the removed one has linked, until a time says that it was stolen", async () => {
+  await using world = scene();
+  const laptop = await world.start("laptop");
+  await laptop.found("flat");
+  const phrase = await laptop.savePhrase();
+  const phone = await world.start("phone");
+  await phone.joinAccount(await laptop.account.link());
+  const desk = await world.start("desk");
+  await desk.recover({ phrase });
+  await world.mesh.pass(3_000);
+  const devices = async () => [
+    (await desk.status()).devices.map(({ name }) => name).sort(),
+    desk.people("flat"),
+  ];
+
+  expect(await desk.account.removeDevice("laptop", { phrase, dryRun: true })).toEqual([]);
+  expect(await desk.account.removeDevice("laptop", { phrase })).toEqual([]);
+  await world.mesh.pass(3_000);
+  expect(await devices()).toEqual([["desk", "phone"], ["desk,phone"]]);
+  expect(await phone.teamNames()).toEqual(["flat: member"]);
+
+  await desk.account.removeDevice("laptop", { phrase, since: world.mesh.clock.now() });
+  expect(await devices()).toEqual([["desk"], ["desk"]]);
+});
+
 it("says that the account has lost the device if it fails before the first team", async () => {
   await using world = scene();
   const desk = await world.start("desk");

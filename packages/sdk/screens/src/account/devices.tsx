@@ -33,7 +33,7 @@ export function Devices() {
                 <Row {...describe(device, texts)} />
               </div>
             ) : (
-              <OtherDevice device={device} all={devices} />
+              <OtherDevice device={device} />
             )}
           </li>
         ))}
@@ -43,7 +43,8 @@ export function Devices() {
           key={key}
           button={texts.removeAgain(name)}
           look="danger"
-          action={(values) => account.removeDevice(key, { ...choicesIn(values), force: true })}
+          canForce
+          action={(values) => account.removeDevice(key, choicesIn(values))}
         />
       ))}
       <DialogRow icon="plus" label={texts.addDevice}>
@@ -62,16 +63,17 @@ function describe({ name, isThisDevice, addedMs }: AccountDevice, texts: typeof 
   };
 }
 
-/** The user has seen the other devices, so those stay. But a stolen one takes along all that it has added. */
-function OtherDevice({ device, all }: { device: AccountDevice; all: readonly AccountDevice[] }) {
+/**
+ * The node first fetches what only that device has, and refuses if it cannot. A stolen device must not hold up its own
+ * removal, so that is forced, after the form has shown what the dry run would lose.
+ */
+function OtherDevice({ device }: { device: AccountDevice }) {
   const { account, texts } = useDialogScreens();
-  const keep = all.filter(({ key }) => key !== device.key);
   const remove = ({ since, keepAdmitted, ...values }: Values, dryRun = false) =>
     account.removeDevice(device, {
-      ...(since ? { since: new Date(since) } : { keep }),
-      keepAdmitted: keepAdmitted === "on",
       ...choicesIn(values),
-      force: true,
+      ...(since && { since: new Date(since), force: true }),
+      keepAdmitted: keepAdmitted === "on",
       dryRun,
     });
   return (
@@ -86,6 +88,7 @@ function OtherDevice({ device, all }: { device: AccountDevice; all: readonly Acc
         button={texts.removeDevice}
         look="danger"
         closes
+        canForce
         action={remove}
         dryRun={(values) => remove(values, true)}
       >

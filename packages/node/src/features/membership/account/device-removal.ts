@@ -1,7 +1,7 @@
 /**
  * Removes a lost or stolen device from an account, and then from every team (accounts.md). The account goes first, so
- * that a thief learns of no further team. The devices that the removed one has added go with it, because they may be
- * the thief's.
+ * that a thief learns of no further team. With the time of a theft, the devices that the removed one has added go with
+ * it, because they may be the thief's.
  *
  *   in-account → out-of-account → in-teams → untold → done
  *
@@ -183,7 +183,7 @@ function rememberNames(own: OwnAccount, home: Store): RemovalPlan["nameOf"] {
 
 /**
  * Whether the account has nothing left to revoke. A device without a grant that counts is out already, as when its
- * admission was cut. One that has only signed out still needs its removal, which takes along those that it has linked.
+ * admission was cut. One that has only signed out still needs its removal, which cuts its later writes.
  */
 function isRemovedSince(account: Store, device: PubKey, sinceMs: number | undefined): boolean {
   const isOut = !hasAnyGrant(account, device) || wasRemoved(account, device);

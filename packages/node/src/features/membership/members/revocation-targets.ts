@@ -17,7 +17,7 @@ import {
   type SystemState,
 } from "@lattice/systemstore";
 import { lastingKeys } from "../people/grants.ts";
-import { includesBytes, isInvite } from "./key-checks.ts";
+import { includesBytes, isDevice, isInvite } from "./key-checks.ts";
 
 /**
  * For the removal of a person: its present and former devices and recovery keys.
@@ -81,6 +81,24 @@ export function deviceAndOffspring(system: SystemState, device: PubKey, kept: re
 
   // Invites link a device to those that it has added. They are closed separately, and are not targets.
   return [device, ...added.filter((key) => !isInvite(system, key))];
+}
+
+/**
+ * The present devices that a removal spares, although the removed device has added them. Only a time says that a device
+ * was stolen, so they all stay without one. The exception is a removed phrase, which takes along the devices that it
+ * has admitted: the one that the user has named, or one of the `newerPhrases`, for which the user is asked.
+ */
+export function devicesThatStay(
+  system: SystemState,
+  { member, sinceMs }: { readonly member: PubKey; readonly sinceMs?: number | undefined },
+  newerPhrases: readonly PubKey[],
+): PubKey[] {
+  if (sinceMs !== undefined || !isDevice(system, member)) return [];
+  const added = deviceAndOffspring(system, member, []).slice(1);
+  const ofRemovedPhrases = added
+    .filter((key) => includesBytes(newerPhrases, key))
+    .flatMap((phrase) => deviceAndOffspring(system, phrase, []));
+  return added.filter((key) => system.isMember(key) && !includesBytes(ofRemovedPhrases, key));
 }
 
 /**

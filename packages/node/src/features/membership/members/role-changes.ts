@@ -36,7 +36,7 @@ import { includesBytes } from "./key-checks.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
 import { assertKeepsNewerPhrase } from "./newer-phrase.ts";
 import { readmit } from "./readmit.ts";
-import { deviceAndOffspring } from "./revocation-targets.ts";
+import { deviceAndOffspring, devicesThatStay } from "./revocation-targets.ts";
 import { Revoker } from "./revoker.ts";
 import { devicesAmong, roleOfPerson, stepDownAs, type RoleOutcome, type RoleRequest } from "./role-steps.ts";
 import { givenActor, RoleWriter, type RoleWriterOptions } from "./role-writer.ts";
@@ -278,9 +278,13 @@ export class RoleChanges {
   }
 
   /** Resolves with whether the sync has succeeded. With `force`, the targets may be stolen, so they are not asked. */
-  async #sync(root: Store, { member, device, force, signal }: Omit<RoleRequest, "role">): Promise<boolean> {
+  async #sync(root: Store, request: Omit<RoleRequest, "role">): Promise<boolean> {
+    const { member, device, force, signal } = request;
+    const staying = device
+      ? devicesThatStay(root.system, request, this.#options.account.newerPhrases(root))
+      : [];
     const targets = device
-      ? deviceAndOffspring(root.system, member, [root.author, ...device.keep])
+      ? deviceAndOffspring(root.system, member, [root.author, ...device.keep, ...staying])
       : presentKeys(root.system, member);
     const isSynced = await syncBeforeCut(
       root,

@@ -19,7 +19,7 @@ import { keysToReadmit } from "../people/has-gone-alone.ts";
 import { includesBytes } from "./key-checks.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
 import { takesNewerPhrase } from "./newer-phrase.ts";
-import { deviceAndOffspring, keysAbove, keysToRemove } from "./revocation-targets.ts";
+import { deviceAndOffspring, devicesThatStay, keysAbove, keysToRemove } from "./revocation-targets.ts";
 import type { Revoker, RevokerOptions } from "./revoker.ts";
 import {
   devicesAmong,
@@ -93,14 +93,15 @@ export class RoleWriter {
     return { from, to: role, devices, ...revoked, warnings: [...revoked.warnings, ...warnings] };
   }
 
-  /** Removes one device or recovery key, and the keys that it has added, except those in `keep`. */
+  /** Removes one device or recovery key, and the keys that it has added, except `keep` and `devicesThatStay`. */
   async #removeDevice(root: Store, request: Acting, keep: readonly PubKey[]): Promise<RoleOutcome> {
     const { system, roster, author } = root;
     const { member } = request;
     if (equalBytes(member, author)) throw cannotRemoveItself();
 
+    const staying = devicesThatStay(system, request, this.#options.account.newerPhrases(root));
     // This node and the actor stay, even if the removed key has added them.
-    const spared = [author, request.actor.key, ...keep];
+    const spared = [author, request.actor.key, ...keep, ...staying];
     const findTargets = () => deviceAndOffspring(system, member, spared);
     const targets = findTargets();
     const devices = devicesAmong(root, targets);
@@ -116,8 +117,8 @@ export class RoleWriter {
 
     // A key that is in two persons keeps the role that the actor could not take. A dry run cannot find those, because
     // all targets still have their roles.
-    const staying = request.isDryRun === true ? [] : devicesAmong(root, targets);
-    for (const key of staying)
+    const survivors = request.isDryRun === true ? [] : devicesAmong(root, targets);
+    for (const key of survivors)
       warnings.push(
         `${system.memberName(key) || "the device"} has joined another person too: ask an admin to remove it`,
       );

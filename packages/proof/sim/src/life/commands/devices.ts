@@ -111,7 +111,7 @@ export async function afterLastWrite<T>(step: Step, removing: () => Promise<T>):
 export async function removeOf(step: Step, device: Person, { sinceMs, loot }: Theft = {}): Promise<boolean> {
   const { team, person } = step;
   if (team.outsiders.has(person)) return false;
-  const devices = withOffspring(device, person);
+  const devices = sinceMs === undefined ? [device] : withOffspring(device, person);
   const request = {
     ...about(rootOf(team)),
     device: toHex(device.machine.key),

@@ -130,7 +130,7 @@ async function dismissKeeper({ team, person }: Step): Promise<void> {
 
 /** The thief removes another device of its user. Returns what the model must do if that stays. */
 async function strike({ team, person }: Step, device: Person): Promise<() => void> {
-  const exclude = cutBy(team, person, { devices: withOffspring(device, person) });
+  const exclude = cutBy(team, person, { devices: [device] });
   const request = { ...about(rootOf(team)), device: toHex(device.machine.key), force: true };
   const reply = await team.ask(person, `strike ${device.name}`, (client) =>
     client.store.revokeDevice(request),

@@ -85,13 +85,11 @@ export async function loseDevice(turn: Turn): Promise<void> {
   await town.visit(device, () => assertNothingLost(town, device));
 }
 
-/** Without the option `keep`, a removal also takes the devices that the lost one has linked, and cuts their unsent rows. */
+/** A removal without options must not take the devices that the lost one has linked. */
 async function assertOthersStay(town: Town, human: Human): Promise<void> {
   for (const device of human.devices) {
     const { problems } = await town.visit(device, (edge) => edge.account());
     if (!problems.some(({ code }) => code === "device-removed")) continue;
-    for (const row of town.clubs.flatMap(({ rows }) => rows))
-      row.isOvertaken ||= row.device.human === human && !row.isConfirmed;
     throw new YearViolation("evicted", `${device.name} was removed with another device`, { device });
   }
 }

@@ -18,7 +18,7 @@ export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evi
    * the account, so that a repetition makes the same cut in the remaining teams. Otherwise all writes so far stay.
    */
   readonly sinceMs?: number | undefined;
-  /** Devices that stay, although the removed one has added them. */
+  /** Devices that stay in spite of `sinceMs`, although the removed one has added them. */
   readonly keep?: readonly PubKey[] | undefined;
   /** The account's recovery phrase, which is needed to remove a device that is older than this one. */
   readonly phrase?: string | undefined;

@@ -81,7 +81,7 @@ function isRevocationDue(own: OwnAccount, root: Store, { device, plan }: Target)
     (device === plan.device && hasBelongedToOwnPerson(own.rootOrThrow(), device));
   // A key without a grant that counts has nothing to revoke.
   if (!isOwn || !hasAnyGrant(root, device)) return false;
-  // A device that has only signed out still needs its removal, which takes along those that it has linked.
+  // A device that has only signed out still needs its removal, which cuts its later writes.
   return !wasRemoved(root, device) || !isCutSince(root, device, plan.sinceMs);
 }
 

@@ -18,7 +18,7 @@ import { needsPhrase } from "../phrase-errors.ts";
 import { strangersIn } from "./unwanted-keys.ts";
 import type { RemovalRequest } from "./removal-plan.ts";
 
-/** The devices that the revoked one has added go with it, except those in `request.keep`. */
+/** With `sinceMs`, the devices that the revoked one has added go with it, except those in `request.keep`. */
 export async function revokeDevice(
   own: OwnAccount,
   root: Store,

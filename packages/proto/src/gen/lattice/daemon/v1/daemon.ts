@@ -3948,7 +3948,7 @@ export interface RevokeDeviceRequest {
      */
     phrase?: string;
     /**
-     * Devices that stay although the removed one has added them. This node always stays.
+     * With since_ms, the devices that the removed one has added go too, except these and this node.
      *
      * @generated from protobuf field: repeated string keep = 8
      */
@@ -9244,7 +9244,7 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "SetRole", options: { "lattice.options.v1.summary": "Change the role of a member that this node outranks, or lower its own", "lattice.options.v1.paired_device": "allow" }, I: RoleRequest, O: RoleReply },
     { name: "Revoke", options: { "lattice.options.v1.summary": "Remove a member; only its writes that this node has keep their effect", "lattice.options.v1.paired_device": "allow" }, I: RevokeRequest, O: RoleReply },
     { name: "AddDevice", options: { "lattice.options.v1.summary": "Create an invite for another device of this node's person; it lasts ten minutes", "lattice.options.v1.paired_device": "deny" }, I: StoreRequest, O: InviteReply },
-    { name: "RevokeDevice", options: { "lattice.options.v1.summary": "Remove one device, and the devices that it has added", "lattice.options.v1.paired_device": "allow" }, I: RevokeDeviceRequest, O: RoleReply },
+    { name: "RevokeDevice", options: { "lattice.options.v1.summary": "Remove one device, and with a time also those that it has added", "lattice.options.v1.paired_device": "allow" }, I: RevokeDeviceRequest, O: RoleReply },
     { name: "HandOver", options: { "lattice.options.v1.summary": "Make a member the only owner, and all other owners admins", "lattice.options.v1.paired_device": "allow" }, I: HandOverRequest, O: RoleReply },
     { name: "Readmit", options: { "lattice.options.v1.summary": "Let a former member back in", "lattice.options.v1.paired_device": "allow" }, I: ReadmitRequest, O: RoleReply },
     { name: "KeepWrites", options: { "lattice.options.v1.summary": "Keep the writes that a revocation has cut because its author had not seen them", "lattice.options.v1.paired_device": "allow" }, I: KeepWritesRequest, O: KeepWritesReply },
