@@ -51,7 +51,9 @@ interface EnabledTeam extends SavedTeam {
 /** The errors of a round, by team. One team's failure does not stop the others. */
 export type Failures = Map<string, unknown>;
 
-const REFUSALS = ["service-not-allowed", "keeper-off", "no-keeper"] as const;
+const REFUSALS = ["unsupported", "service-not-allowed", "keeper-off", "no-keeper"] as const;
+/** Edge on Android can subscribe although it has no push service. It then gives an endpoint with this host. */
+const NO_SERVICE = /^https?:\/\/permanently-removed\.invalid(?:[:/]|$)/;
 
 /** Returns the most hopeful of these answers of keepers, if all are refusals. */
 export function refusalIn(states: readonly string[]): SavedTeam["refusal"] {
@@ -223,6 +225,7 @@ export class PushSync {
   async #give(team: EnabledTeam, keeper: string, subscription: () => Promise<WithPair>): Promise<string> {
     const { id, fallback, store } = team;
     const { endpoint, p256dh, auth, vapidPublicKey, vapidPrivateKey } = await subscription();
+    if (NO_SERVICE.test(endpoint)) return "unsupported";
     // The keeper is noted first, because it may get the pair even if its answer is lost.
     const isWanted = await this.#whileCurrent(id, endpoint, (savedTeam, saved) => {
       savedTeam.holder = keeper;

@@ -3,7 +3,7 @@ import type { Live } from "@lattice/store/live";
 
 /** Why this device cannot get pushes. */
 export type PushReason =
-  /** This is Node, or a browser without Web Push. */
+  /** This is Node, or a browser without Web Push or without a push service. */
   | "unsupported"
   /** An iPhone or iPad has push only in an app that was added to the home screen. */
   | "needs-install"

@@ -60,14 +60,16 @@ export function handleNotices(self: WorkerScope, { hasAppHandlers }: { hasAppHan
 
   async function show({ title, tag, url, id, ...shown }: Shown, event: PushEvent): Promise<void> {
     const options = { ...shown, tag, data: { lattice: { url, id } } satisfies NoticeData };
+    // Without the list, a repeat only alerts again.
+    const earlier = await registration.getNotifications({ tag }).catch(() => []);
     if (event.notification) {
-      // WebKit replaces the keeper's notification only by one with `navigate`.
+      // WebKit does not replace a notification by its tag, and shows the new one only after this event.
+      for (const replaced of earlier) replaced.close();
+      // It replaces the keeper's notification only by one with `navigate`.
       const replacement = { ...options, navigate: url };
       // It may never settle this promise. If the call fails, it shows the keeper's notification.
       return void registration.showNotification(title, replacement).catch(() => undefined);
     }
-    // Without the list, a repeat only alerts again.
-    const earlier = await registration.getNotifications({ tag }).catch(() => []);
     const isRepeat = earlier.some(({ data }) => (data as NoticeData | null)?.lattice?.id === id);
     const alerting = { ...options, renotify: !isRepeat };
     await registration.showNotification(title, alerting);

@@ -35,6 +35,7 @@ function scene(keepersByTeam: Record<string, FakeKeeper[]>) {
     isSignedOut: false,
     count: 0,
     nowMs: 0,
+    endpointStart: "e",
     current: undefined as Subscription | undefined,
     onSubscribe: (): void => undefined,
   };
@@ -70,7 +71,12 @@ function scene(keepersByTeam: Record<string, FakeKeeper[]>) {
         browser.onSubscribe();
         const number = ++browser.count;
         const unsubscribe = async () => (browser.current = undefined);
-        browser.current = { endpoint: `e${number}`, p256dh: "", auth: "", unsubscribe };
+        browser.current = {
+          endpoint: `${browser.endpointStart}${number}`,
+          p256dh: "",
+          auth: "",
+          unsubscribe,
+        };
         return { ...browser.current, vapidPublicKey: "", vapidPrivateKey: `k${number}` };
       },
     },
@@ -120,6 +126,15 @@ it("subscribes only when it is allowed and a keeper offers push", async () => {
   browser.isAllowed = true;
   await run();
   expect([off.got, away.got]).toEqual([[], ["e1 k1"]]);
+});
+
+it("calls a browser without a push service unsupported, and gives no keeper its endpoint", async () => {
+  const keeper = keeperOf("a");
+  const { record, browser, run, runInNewPage } = scene({ club: [keeper] });
+  browser.endpointStart = "https://permanently-removed.invalid/fcm/send/";
+  await run();
+  await runInNewPage();
+  expect([record.teams["club"]!.refusal, keeper.got, browser.count]).toEqual(["unsupported", [], 1]);
 });
 
 it("renews for all teams when the subscription is gone, dropped or changed", async () => {

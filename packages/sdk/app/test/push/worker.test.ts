@@ -178,6 +178,15 @@ it("replaces the keeper's notification in a browser with declarative push", asyn
   ]);
 });
 
+it("keeps one notification for a tag in a browser with declarative push", async () => {
+  const { fire } = startWorker({ replacesByTag: false });
+  const push = (title: string, tag: string) =>
+    fire("push", { data: null, notification: notice({ title, tag }) });
+  await push("One", "task");
+  await push("Other", "event");
+  expect(await push("Two", "task")).toMatchObject([{ body: "Other" }, { body: "Two" }]);
+});
+
 it.each([true, false])(
   "shows a repeat once, and a tag only replaces within its team (by the browser: %s)",
   async (replacesByTag) => {

@@ -36,7 +36,7 @@ export interface SavedTeam {
   /** The keeper that has accepted the present subscription. */
   keeper?: string | undefined;
   /** Why no keeper has accepted it. */
-  refusal?: "no-keeper" | "keeper-off" | "service-not-allowed" | undefined;
+  refusal?: "unsupported" | "no-keeper" | "keeper-off" | "service-not-allowed" | undefined;
   droppedCount?: number;
 }
 
