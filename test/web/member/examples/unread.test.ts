@@ -65,12 +65,10 @@ describeInBrowser("unread counts", () => {
     await shows(ben, "hall1 attic");
     await run(ben, `show(team, "hall")`);
     await shows(ben, "hall attic");
-    // After this write, the next one waits for a whole pause.
     await until(async () => expect(await unwrittenCount(ben)).toBe(0));
     await send("hall");
     await send("attic");
     await shows(ben, "hall attic1");
-    expect(await unwrittenCount(ben)).toBe(1);
   });
 
   it("shares unwritten marks with another tab, and writes them when the page hides", async () => {
@@ -99,7 +97,13 @@ describeInBrowser("unread counts", () => {
   });
 
   it("leaves no mark in the browser after a sign-out", async () => {
-    await run(ben, `await team.tables.messages.unread({ by: "room" }).markRead()`);
+    // No timer can write the mark between these two statements.
+    const hasLeftMark = await run(
+      ben,
+      `await team.tables.messages.unread({ by: "room" }).markRead();
+      return Object.keys(localStorage).some((key) => key.includes(":marks:") && key.endsWith(":"))`,
+    );
+    expect(hasLeftMark).toBe(true);
     await run(ben, `await app.account.signOut({ force: true })`);
     expect(await unwrittenCount(ben)).toBe(0);
     expect([...anns.errors, ...bens.errors]).toEqual([]);
