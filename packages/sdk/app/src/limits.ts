@@ -10,8 +10,10 @@ export const UNDO_PAUSE_MS = 2_000;
 export const UNDO_STEP_COUNT_MAX = 200;
 /** A mark of read rows is written this long after it was made, together with those that follow meanwhile. */
 export const MARK_DELAY_MS = 2_000;
-/** After a write of marks, the next one waits this long, unless the page hides or the team is flushed. */
-export const MARK_PAUSE_MS: number = 5 * 60_000;
+/** After a write of marks, the next one waits this long, unless the page hides or the team is flushed. The account is unsaved meanwhile. */
+export const MARK_PAUSE_MS = 10_000;
+/** An account notes at most this many rows of a table that have moved to another group while they were unread. */
+export const MOVED_UNREAD_COUNT_MAX = 1_000;
 /** `team.confirmed` waits this long for a second copy of new marks. The account's peers may be away while the team's are not. */
 export const MARK_CONFIRM_MS = 5_000;
 /** The pause between writes of marks grows up to this as the account fills its room on a keeper. */

@@ -163,3 +163,5 @@ export const TEXT_COLUMNS_BYTES_MAX = 32 << 20;
 export const GRAPH_COUNT_MAX = 4;
 /** The circles for which a store keeps such links, besides those. */
 export const LINKED_CIRCLE_COUNT_MAX = 256;
+/** An unread row comes with at most this many of the groups that it has been in, because a writer can create any number. */
+export const STAY_COUNT_MAX = 32;

@@ -15,7 +15,7 @@ import { requestFieldsOf } from "../reading/selection.ts";
 import { storeClosed } from "../reading/store-closed.ts";
 import type { TeamParts } from "../team-parts.ts";
 import { hashedName } from "./mark-rows.ts";
-import { ALL_GROUPS, type Marks } from "./marks.ts";
+import { ALL_GROUPS, MOVED_UNREAD, type Marks, type NewRow } from "./marks.ts";
 import type { NewsSource } from "./news-source.ts";
 import type { UnreadRows } from "./news-types.ts";
 import { ReadMarks } from "./read-marks.ts";
@@ -60,7 +60,7 @@ async function followRows(
 ): Promise<void> {
   const { marks, listeners } = readMarks;
   let unread = new UnreadSet(marks);
-  const showValue = (): void => show(unread.value((group, births) => readMarks.mark(group, births)));
+  const showValue = (): void => show(unread.value((group, clocks) => readMarks.mark(group, clocks)));
   const onMarks = (groups: readonly string[]): void => {
     for (const group of groups) unread.removeRead(group);
     if (unread.hasChanged) showValue();
@@ -82,7 +82,7 @@ async function followRows(
       if (isFirst) unread = new UnreadSet(marks);
       for (const { rows, gone } of step.splice(0)) {
         for (const id of gone) unread.remove(id);
-        for (const { id, group, births } of rows) unread.put(id, group, decodeClocks(births));
+        for (const row of rows) unread.put(row.id, newRowOf(row));
       }
       if (isFirst || unread.hasChanged) showValue();
     }
@@ -92,6 +92,18 @@ async function followRows(
   }
 }
 
+function newRowOf({ id, group, births, stays, hasLostStays = false }: rowsV1.UnreadRow): NewRow {
+  const [present, ...earlier] = stays.map((stay) => ({
+    group: stay.group,
+    arrival: decodeClocks(stay.clocks),
+  }));
+  return {
+    group,
+    births: decodeClocks(births),
+    moves: present && { key: hashedName(id), stays: [present, ...earlier], hasLostStays },
+  };
+}
+
 function requestOf({ schema, by, group, parts }: UnreadSource, marks: Marks): rowsV1.UnreadRequest {
   const { table, defaults } = requestFieldsOf(schema, { where: {}, orderBy: [by], limit: undefined });
   // The list includes former devices. A team restarts its live values when it learns of a new one.
@@ -99,12 +111,13 @@ function requestOf({ schema, by, group, parts }: UnreadSource, marks: Marks): ro
   return {
     table,
     by,
+    withStays: true,
     defaults,
     relations: schema.relations.length > 0 ? group.relations : [],
     ownDevices: ownDevices.map(({ key }) => fromHex(key)!),
     readInAll: encodeClocks(marks.of(ALL_GROUPS)),
     marks: [...marks.byGroup]
-      .filter(([name]) => name !== ALL_GROUPS)
+      .filter(([name]) => name !== ALL_GROUPS && name !== MOVED_UNREAD)
       .map(([name, clocks]) => ({ group: name, clocks: encodeClocks(clocks) })),
   };
 }

@@ -2,22 +2,26 @@
  * Reads and writes marks as rows of the private table `$read`.
  *
  * A *scope* is one table of one team, together with the field that groups its rows. Each mark has a row with the fields
- * `scope`, `group` and the set `at`. With a set, two devices that write at once both keep their progress.
+ * `scope`, `group` and the set `at`. With a set, two devices that write at once both keep their progress. The field
+ * `birthsOnlyMs` is the time of the last write by release 0.6, which does not know that field.
  */
 import { Handle, type Device, type StoreHandle } from "@lattice/handle";
 import { LatticeError, sha256, toHex, utf8 } from "@lattice/model";
 import { joinClocks, rowsV1, type Clocks, type RowsClient } from "@lattice/rows/client";
 import { withCalls } from "../account/device-calls.ts";
-import { MARK_PAUSE_MS_MAX } from "../limits.ts";
+import { MARK_PAUSE_MS_MAX, MOVED_UNREAD_COUNT_MAX } from "../limits.ts";
 import { storeClosed } from "../reading/store-closed.ts";
 import { rowsService } from "../rows-service.ts";
 import { MARKS_TABLE } from "../schema/table-schema.ts";
-import { clocksIn, elementsOf } from "./marks.ts";
+import { clocksIn, elementsOf, MOVED_UNREAD } from "./marks.ts";
 
 type PrivateStore = StoreHandle<RowsClient>;
 
 class StoredMarks {
   readonly elementsByGroup = new Map<string, unknown>();
+  readonly birthsOnlyMsByGroup = new Map<string, number>();
+  /** The groups whose rows only release 0.6 has written. */
+  readonly undatedGroups = new Set<string>();
   /** The time of the latest write to any of them. */
   writtenMs = 0;
 }
@@ -66,7 +70,11 @@ export async function* followMarks(
     for (const row of [...event.results, ...event.changes].flatMap(({ rows }) => rows)) {
       const fields = JSON.parse(row.fields || "{}") as Record<string, unknown>;
       if (fields["scope"] !== scope) continue;
-      step.elementsByGroup.set(String(fields["group"]), fields["at"]);
+      const group = String(fields["group"]);
+      const { at, birthsOnlyMs } = fields;
+      step.elementsByGroup.set(group, at);
+      step.birthsOnlyMsByGroup.set(group, Number(birthsOnlyMs ?? row.updatedMs));
+      if (birthsOnlyMs === undefined) step.undatedGroups.add(group);
       step.writtenMs = Math.max(step.writtenMs, row.updatedMs);
     }
     if (event.position.length === 0) continue;
@@ -86,7 +94,8 @@ export async function writeMarks(
   const changes = [...marks].flatMap(([group, clocks]) => {
     const elements = stored.elementsByGroup.get(group);
     const had = elementsOf(clocksIn(elements));
-    const wanted = elementsOf(joinClocks(clocksIn(elements), clocks));
+    const joined = joinClocks(clocksIn(elements), clocks);
+    const wanted = elementsOf(group === MOVED_UNREAD ? latestMoves(joined) : joined);
     const add = wanted.filter((element) => !had.includes(element));
     if (add.length === 0) return [];
 
@@ -97,12 +106,21 @@ export async function writeMarks(
       kind: rowsV1.Change_Kind.UPSERT,
       table: MARKS_TABLE,
       id: hashedName(scope, group),
-      defaults: JSON.stringify({ scope, group }),
+      defaults: JSON.stringify({ scope, group, birthsOnlyMs: 0 }),
+      // This write replaces the row's time.
+      ...(stored.undatedGroups.has(group) && {
+        fields: JSON.stringify({ birthsOnlyMs: stored.birthsOnlyMsByGroup.get(group) }),
+      }),
       sets: [{ field: "at", add: add.map(toJson), remove: remove.map(toJson) }],
     });
   });
   for (let at = 0; at < changes.length; at += MARKS_PER_WRITE)
     await writeThoseThatFit(store, changes.slice(at, at + MARKS_PER_WRITE));
+}
+
+function latestMoves(clocks: Clocks): Clocks {
+  const sorted = [...clocks].sort(([keyA, a], [keyB, b]) => Number(b - a) || (keyA < keyB ? -1 : 1));
+  return new Map(sorted.slice(0, MOVED_UNREAD_COUNT_MAX));
 }
 
 /** A mark that is too large for a row would be refused for ever. It is given up, so that it holds back no other. */

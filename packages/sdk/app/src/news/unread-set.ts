@@ -4,12 +4,12 @@
  * A value that an app has got never changes. So the first change of a group after each value copies that group, and a
  * new message costs nothing in the other rooms.
  */
-import { groupOf, joinClocks, type Clocks } from "@lattice/rows/client";
-import { ALL_GROUPS, type Marks } from "./marks.ts";
+import { coversAny, groupOf, joinClocks, type Clocks } from "@lattice/rows/client";
+import { ALL_GROUPS, clockOf, MOVED_UNREAD, type Marks, type NewRow } from "./marks.ts";
 import type { UnreadRows } from "./news-types.ts";
 
-/** The births of each row, by its id. */
-type Group = Map<string, Clocks>;
+/** By the id of each row. */
+type Group = Map<string, NewRow>;
 
 export interface MarkableRows extends UnreadRows {
   /** Marks the rows of this value as read: those of one group, or without an argument all. */
@@ -20,6 +20,8 @@ export class UnreadSet {
   readonly #marks: Marks;
   readonly #groups = new Map<string, Group>();
   readonly #groupById = new Map<string, string>();
+  /** The rows that have moved, for which the marks of other groups count too. */
+  readonly #moved = new Map<string, NewRow>();
   /** The groups that have changed since the last value, which therefore does not share them. */
   readonly #changedGroups = new Set<string>();
 
@@ -32,11 +34,12 @@ export class UnreadSet {
   }
 
   /** The node knows only the marks from the start of its stream, so it also sends rows that are read by now. */
-  put(id: string, group: string, births: Clocks): void {
+  put(id: string, row: NewRow): void {
     this.remove(id);
-    if (this.#marks.isRead(group, births)) return;
-    this.#toChange(group).set(id, births);
-    this.#groupById.set(id, group);
+    if (this.#marks.isRead(row)) return;
+    this.#toChange(row.group).set(id, row);
+    this.#groupById.set(id, row.group);
+    if (row.moves !== undefined) this.#moved.set(id, row);
   }
 
   remove(id: string): void {
@@ -44,16 +47,17 @@ export class UnreadSet {
     if (group === undefined) return;
     this.#toChange(group).delete(id);
     this.#groupById.delete(id);
+    this.#moved.delete(id);
   }
 
   /** Call this when the mark of a group has grown. */
   removeRead(marked: string): void {
     for (const group of marked === ALL_GROUPS ? [...this.#groups.keys()] : [marked])
-      for (const [id, births] of this.#groups.get(group) ?? [])
-        if (this.#marks.isRead(group, births)) this.remove(id);
+      for (const [id, row] of this.#groups.get(group) ?? []) if (this.#marks.isRead(row)) this.remove(id);
+    for (const [id, row] of this.#moved) if (this.#marks.isRead(row)) this.remove(id);
   }
 
-  value(onMark: (group: string, births: Clocks) => void): MarkableRows {
+  value(onMark: (group: string, clocks: Clocks) => void): MarkableRows {
     for (const group of this.#changedGroups)
       if (this.#groups.get(group)!.size === 0) this.#groups.delete(group);
     this.#changedGroups.clear();
@@ -63,14 +67,32 @@ export class UnreadSet {
       total: this.#groupById.size,
       count: (group) => groups.get(groupOf(group))?.size ?? 0,
       has: ({ id }) => [...groups.values()].some((rows) => rows.has(id)),
-      mark(...given) {
+      mark: (...given) => {
         const group = given.length === 0 ? ALL_GROUPS : groupOf(given[0]);
         let latest: Clocks = new Map();
         for (const rows of group === ALL_GROUPS ? groups.values() : [groups.get(group)])
-          for (const births of rows?.values() ?? []) latest = joinClocks(latest, births);
+          for (const row of rows?.values() ?? []) latest = joinClocks(latest, clocksToMark(row, group));
+        // This comes first, so that no tab or device has the new mark without it.
+        if (group !== ALL_GROUPS && latest.size > 0) onMark(MOVED_UNREAD, this.#passedBy(group, latest));
         onMark(group, latest);
       },
     });
+  }
+
+  /**
+   * The moved rows of other groups that could count as read after a new mark: at once, or when a checkpoint has replaced
+   * their earlier stays.
+   */
+  #passedBy(marked: string, mark: Clocks): Clocks {
+    const passed = new Map<string, bigint>();
+    for (const row of this.#moved.values()) {
+      if (row.group === marked) continue;
+      const { key, stays } = row.moves!;
+      const isCovered = stays.some(({ group, arrival }) => group === marked && coversAny(mark, arrival));
+      if (isCovered || coversAny(mark, row.births) || this.#marks.isCoveredElsewhere(row))
+        passed.set(key, clockOf(stays[0]));
+    }
+    return passed;
   }
 
   #toChange(group: string): Group {
@@ -78,4 +100,9 @@ export class UnreadSet {
     this.#changedGroups.add(group);
     return this.#groups.get(group)!;
   }
+}
+
+/** The mark of all groups needs no move, because it holds wherever a row is. */
+function clocksToMark({ births, moves }: NewRow, marked: string): Clocks {
+  return moves === undefined || marked === ALL_GROUPS ? births : joinClocks(births, moves.stays[0].arrival);
 }

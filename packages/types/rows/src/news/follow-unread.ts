@@ -2,13 +2,14 @@
  * The stream `FollowUnread`, which gives an app the rows of a table that its person has not read.
  *
  * A *mark* has the clocks of the births that were read, in one group or in all. The stream knows only the marks of its
- * request. Marks only grow, so the app applies later ones itself, and that is why each row comes with its births.
+ * request. Marks only grow, so the app applies later ones itself, and that is why each row comes with its births. A row
+ * that has moved between groups also comes with its `Stays`, by which the app judges it.
  */
 import { equalBytes } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import type { Context } from "../follow/change-tracker.ts";
 import { followTable, type Summary } from "../follow/follow-table.ts";
-import { UnreadEvent, type UnreadRequest, type UnreadRow } from "../gen/lattice/rows/v1/rows.ts";
+import { UnreadEvent, UnreadRow, type UnreadRequest } from "../gen/lattice/rows/v1/rows.ts";
 import { ENTRY_WEIGHT, ID_BYTES_MAX, REPLY_BYTES_MAX } from "../limits.ts";
 import { checkFieldName } from "../names.ts";
 import { readerOf, selectionOf, type Selection } from "../select/selection.ts";
@@ -17,6 +18,7 @@ import { passesLens } from "../state/stored-row.ts";
 import { coversAny, decodeClocks, deviceOf, encodeClocks, joinClocks, type Clocks } from "./clocks.ts";
 import { groupOf } from "./group.ts";
 import { batchesOf, birthsOf, type AnyRow } from "./row-clocks.ts";
+import { Stays } from "./stays.ts";
 
 const CLOCK_MAX = 2n ** 64n - 1n;
 
@@ -25,7 +27,7 @@ export function followUnread(
   request: UnreadRequest,
   signal: AbortSignal,
 ): AsyncIterable<UnreadEvent> {
-  const unread = new UnreadRows(context.read, request);
+  const unread = new UnreadRows(context, request);
   const summary: Summary<UnreadEvent> = {
     table: request.table,
     relations: request.relations,
@@ -51,16 +53,22 @@ class UnreadRows {
   /** Also covers all writes of the person's own devices. */
   readonly #readInAll: Clocks;
   readonly #markByGroup = new Map<string, Clocks>();
+  /** Undefined unless the request asks for them. */
+  readonly #stays: Stays | undefined;
   /** What the caller has. */
   readonly #sent = new Map<string, UnreadRow>();
   /** What the next step sends. Undefined is a row that is no longer unread. */
   readonly #unsent = new Map<string, UnreadRow | undefined>();
 
-  constructor(read: StateReader, request: UnreadRequest) {
-    this.#read = read;
+  constructor(context: Context, request: UnreadRequest) {
+    this.#read = context.read;
     this.#by = request.by;
     this.#selection = selectionOf(request);
     if (request.by !== "") checkFieldName(request.by);
+    const { table, by } = request;
+    const defaultGroup = groupOf(this.#selection.defaults.get(by));
+    this.#stays =
+      request.withStays && by !== "" ? new Stays(context, { table, by, defaultGroup }) : undefined;
     const own = new Map(request.ownDevices.map((key) => [deviceOf(key), CLOCK_MAX]));
     this.#readInAll = joinClocks(own, decodeClocks(request.readInAll));
     for (const { group, clocks } of request.marks)
@@ -85,6 +93,7 @@ class UnreadRows {
 
   /** The first step has an event even if no row is unread. */
   *takeEvents(isFirst: boolean): Iterable<UnreadEvent> {
+    this.#stays?.forgetWrites();
     if (!isFirst && this.#unsent.size === 0) return;
     let event = UnreadEvent.create({ isFirst });
     let bytes = 0;
@@ -94,9 +103,7 @@ class UnreadRows {
         event = UnreadEvent.create();
         bytes = 0;
       }
-      // This is an upper bound, because a code unit takes at most three bytes in UTF-8.
-      bytes +=
-        ENTRY_WEIGHT + ID_BYTES_MAX + (row === undefined ? 0 : 3 * row.group.length + row.births.length);
+      bytes += ENTRY_WEIGHT + ID_BYTES_MAX + (row === undefined ? 0 : weightOf(row));
       if (row === undefined) {
         this.#sent.delete(id);
         event.gone.push(id);
@@ -113,12 +120,25 @@ class UnreadRows {
     const births = birthsOf(this.#read, row);
     if (births.size === 0 || coversAny(this.#readInAll, births)) return undefined;
     const group = groupOf(this.#by === "" ? null : readerOf(row, this.#selection)(this.#by));
+    const moved = this.#stays?.of(row, group, births);
+    const arrival = moved === undefined ? births : decodeClocks(moved.stays[0]!.clocks);
     const mark = this.#markByGroup.get(group);
-    if (mark !== undefined && coversAny(mark, births)) return undefined;
-    return { id: row.id, group, births: encodeClocks(births) };
+    if (mark !== undefined && coversAny(mark, arrival)) return undefined;
+    return { id: row.id, group, stays: [], ...moved, births: encodeClocks(births) };
   }
 }
 
+/** This is an upper bound of the bytes beside the id, because a code unit takes at most three in UTF-8. */
+function weightOf({ group, births, stays }: UnreadRow): number {
+  const ofStays = stays.reduce(
+    (sum, stay) => sum + ENTRY_WEIGHT + 3 * stay.group.length + stay.clocks.length,
+    0,
+  );
+  return 3 * group.length + births.length + ofStays;
+}
+
 function isSame(a: UnreadRow | undefined, b: UnreadRow | undefined): boolean {
-  return a === undefined || b === undefined ? a === b : a.group === b.group && equalBytes(a.births, b.births);
+  return a === undefined || b === undefined
+    ? a === b
+    : equalBytes(UnreadRow.toBinary(a), UnreadRow.toBinary(b));
 }

@@ -1910,6 +1910,12 @@ export interface UnreadRequest {
      * @generated from protobuf field: repeated lattice.rows.v1.GroupMark marks = 7
      */
     marks: GroupMark[];
+    /**
+     * A row that has changed its group comes with its stays, and a group's mark must cover the first of them, not a birth.
+     *
+     * @generated from protobuf field: optional bool with_stays = 8
+     */
+    withStays?: boolean;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.GroupMark
@@ -1947,7 +1953,7 @@ export interface UnreadEvent {
      */
     isGap: boolean;
     /**
-     * The rows that have become unread, or have another group or other births now.
+     * The rows that have become unread, or have another group, other births or other stays now.
      *
      * @generated from protobuf field: repeated lattice.rows.v1.UnreadRow rows = 4
      */
@@ -1980,6 +1986,19 @@ export interface UnreadRow {
      * @generated from protobuf field: bytes births = 3
      */
     births: Uint8Array;
+    /**
+     * With with_stays, for a row that has changed its group: each group that it has been in, and the write that has put it
+     * there. The present one comes first.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.GroupMark stays = 4
+     */
+    stays: GroupMark[];
+    /**
+     * There are earlier stays, which the log no longer shows.
+     *
+     * @generated from protobuf field: optional bool has_lost_stays = 5
+     */
+    hasLostStays?: boolean;
 }
 /**
  * The methods for editors are Push, Watch and SetAwareness of lattice:yjs, for one field of a row. Updates and state vectors are
@@ -7798,7 +7817,8 @@ class UnreadRequest$Type extends MessageType<UnreadRequest> {
             { no: 4, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation, options: { "lattice.options.v1.named": true } },
             { no: 5, name: "own_devices", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
             { no: 6, name: "read_in_all", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
-            { no: 7, name: "marks", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => GroupMark }
+            { no: 7, name: "marks", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => GroupMark },
+            { no: 8, name: "with_stays", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<UnreadRequest>): UnreadRequest {
@@ -7840,6 +7860,9 @@ class UnreadRequest$Type extends MessageType<UnreadRequest> {
                 case /* repeated lattice.rows.v1.GroupMark marks */ 7:
                     message.marks.push(GroupMark.internalBinaryRead(reader, reader.uint32(), options));
                     break;
+                case /* optional bool with_stays */ 8:
+                    message.withStays = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -7873,6 +7896,9 @@ class UnreadRequest$Type extends MessageType<UnreadRequest> {
         /* repeated lattice.rows.v1.GroupMark marks = 7; */
         for (let i = 0; i < message.marks.length; i++)
             GroupMark.internalBinaryWrite(message.marks[i], writer.tag(7, WireType.LengthDelimited).fork(), options).join();
+        /* optional bool with_stays = 8; */
+        if (message.withStays !== undefined)
+            writer.tag(8, WireType.Varint).bool(message.withStays);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -8023,7 +8049,9 @@ class UnreadRow$Type extends MessageType<UnreadRow> {
         super("lattice.rows.v1.UnreadRow", [
             { no: 1, name: "id", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "group", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "value" } },
-            { no: 3, name: "births", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 3, name: "births", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "stays", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => GroupMark },
+            { no: 5, name: "has_lost_stays", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<UnreadRow>): UnreadRow {
@@ -8031,6 +8059,7 @@ class UnreadRow$Type extends MessageType<UnreadRow> {
         message.id = "";
         message.group = "";
         message.births = new Uint8Array(0);
+        message.stays = [];
         if (value !== undefined)
             reflectionMergePartial<UnreadRow>(this, message, value);
         return message;
@@ -8048,6 +8077,12 @@ class UnreadRow$Type extends MessageType<UnreadRow> {
                     break;
                 case /* bytes births */ 3:
                     message.births = reader.bytes();
+                    break;
+                case /* repeated lattice.rows.v1.GroupMark stays */ 4:
+                    message.stays.push(GroupMark.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* optional bool has_lost_stays */ 5:
+                    message.hasLostStays = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -8070,6 +8105,12 @@ class UnreadRow$Type extends MessageType<UnreadRow> {
         /* bytes births = 3; */
         if (message.births.length)
             writer.tag(3, WireType.LengthDelimited).bytes(message.births);
+        /* repeated lattice.rows.v1.GroupMark stays = 4; */
+        for (let i = 0; i < message.stays.length; i++)
+            GroupMark.internalBinaryWrite(message.stays[i], writer.tag(4, WireType.LengthDelimited).fork(), options).join();
+        /* optional bool has_lost_stays = 5; */
+        if (message.hasLostStays !== undefined)
+            writer.tag(5, WireType.Varint).bool(message.hasLostStays);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
