@@ -54,7 +54,7 @@ export const APP_RULES: CallRules<Omit<App, "create">> = {
       },
     ],
   },
-  throwing: { on: [PLACE] },
+  throwing: { on: [PLACE], onNotice: [LISTENER] },
 };
 
 export const ACCOUNT_RULES: CallRules<Account> = {

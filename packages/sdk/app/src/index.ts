@@ -44,7 +44,7 @@ export { peekTeam } from "./devices/team-address.ts";
 export { feedOf, type FeedOptions, type LiveFeed } from "./feeds/feed-of.ts";
 export type { FeedSnapshot } from "./feeds/feed-source.ts";
 export type { Changes, ChangesOptions, LiveUnread, UnreadRows } from "./news/news-types.ts";
-export type { Notice, NoticeText } from "./notices/notice-types.ts";
+export type { AppNotice, Notice, NoticeText } from "./notices/notice-types.ts";
 export type { FormerMember, Me, Member, MemberDevice, Person, TeamPerson } from "./people/people.ts";
 export type { Present } from "./people/presence.ts";
 export type { EnablePushOptions, PushReason, PushStatus, TeamPush } from "./push/push-types.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { addressInApp } from "../src/notifications/address-in-app.ts";
+import { addressInApp, inTeam } from "../src/notifications/address-in-app.ts";
 import { withArrived } from "../src/notifications/with-arrived.ts";
 
 const APP = "https://app.example.org";
@@ -43,6 +43,13 @@ it("a notice replaces the waiting one with its tag, and none without a tag", () 
     withArrived(waiting, arrived).map(({ title }) => title);
   expect(titlesAfter({ title: "d", tag: "7" })).toEqual(["d", "c", "a"]);
   expect(titlesAfter({ title: "d" })).toEqual(["d", "c", "b", "a"]);
+});
+
+it("a notice of another team replaces none of the open one, and leads to its own team", () => {
+  const team = { id: "choir", name: "Choir" };
+  const arrived = { tag: "7", team };
+  expect(withArrived([{ tag: "7" }, { tag: "7", team }], arrived)).toEqual([arrived, { tag: "7" }]);
+  expect(inTeam(new URL("/tasks/7?team=club&a=1#b", APP), team.id)).toBe(`${APP}/tasks/7?team=choir&a=1#b`);
 });
 
 it("only the five newest notices wait", () => {

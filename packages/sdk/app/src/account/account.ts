@@ -16,6 +16,7 @@ import type {
   TeamInfo,
 } from "@lattice/handle";
 import type { Live } from "@lattice/store/live";
+import type { AppNotice } from "../notices/notice-types.ts";
 import type { AppSchema, Team } from "../team.ts";
 import type { RetryOptions } from "../with-retries.ts";
 
@@ -96,7 +97,7 @@ export interface RemoveFromAccountOptions extends Forced {
   readonly withoutPhrase?: boolean | undefined;
   /** Changes nothing, and resolves with what would be lost. */
   readonly dryRun?: boolean | undefined;
-  /** The devices that stay, although the removed one has added them. */
+  /** With `since`, the devices that the removed one has added go too, except these and this device. */
   readonly keep?: readonly (AccountDevice | string)[] | undefined;
 }
 
@@ -167,8 +168,8 @@ export interface Account<Schema extends AppSchema = AppSchema> {
     options?: SignalOptions,
   ) => Promise<{ readonly name: string; readonly isDone: boolean }>;
   /**
-   * Removes a device, and the devices that it has added, from the account and all teams. If the call throws halfway,
-   * repeat it to finish. `problemOf(error).warnings` then has its warnings.
+   * Removes a device from the account and all teams, and with `since` also those that it has added. If the call throws
+   * halfway, repeat it to finish. `problemOf(error).warnings` then has its warnings.
    */
   readonly removeDevice: (
     device: AccountDevice | string,
@@ -226,6 +227,15 @@ export interface WithAccount<Schema extends AppSchema = AppSchema> {
   readonly account: Account<Schema>;
   /** The person's teams, sorted by name. `app.resume({ store: id })` opens one, and `remember: true` makes that a switch. */
   readonly teams: Live<readonly TeamInfo[]>;
+  /**
+   * Like `team.onNotice`, for all of `teams`, whether they are open or not. It keeps the node running. Returns a function that ends this.
+   *
+   * @example
+   * ```ts
+   * const stop = app.onNotice(({ team, from, title }) => console.log(`${from.name} in ${team.name}: ${title}`));
+   * ```
+   */
+  readonly onNotice: (listener: (notice: AppNotice) => unknown) => () => void;
   /**
    * Adds this device to the account that has made a link with `account.link()`. Ask the user first, because that
    * account gets all teams that this device creates or joins. `isDone` says whether the device has all teams of the

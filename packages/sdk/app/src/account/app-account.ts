@@ -1,11 +1,11 @@
 /**
- * Builds the members of an app that concern the account: `account`, `teams`, `joinAccount` and `recover`. The calls are
- * in `account-calls.ts`, and this file adds the live values.
+ * Builds the members of an app that concern the account: `account`, `teams`, `onNotice`, `joinAccount` and `recover`.
+ * The calls are in `account-calls.ts`, and this file adds the live values.
  *
  * Those come from the node's status of the account, whose `isSaved` says whether a keeper has everything. Apps use it
  * to decide whether a sign-out is safe, so it must turn false as soon as there is a new edit. It is corrected here in
- * two cases that the node cannot report in time: an open team still holds typing that it writes with a delay
- * (`heldEdits`), or it has only just written (it then calls the listeners in `afterWrites`). Both are shared by the
+ * two cases that the node cannot report in time: an open team still holds typing or read marks that it writes with
+ * a delay (`heldEdits`, `heldMarks`), or it has only just written (it then calls the listeners in `afterWrites`). Both are shared by the
  * whole program, because open teams and the account do not know each other.
  */
 import type { AccountStatus } from "@lattice/handle";
@@ -15,7 +15,7 @@ import { ACCOUNT_RULES } from "../app-rules.ts";
 import { derived } from "../reading/derived.ts";
 import { Watched } from "../reading/watched.ts";
 import { afterWrites } from "../writing/after-writes.ts";
-import { heldEdits } from "../writing/held-edits.ts";
+import { heldEdits, heldMarks } from "../writing/held-edits.ts";
 import { accountAccess, type AccountHost } from "./account-access.ts";
 import { accountCalls } from "./account-calls.ts";
 import type { WithAccount } from "./account.ts";
@@ -25,9 +25,14 @@ import { watchAccount } from "./watch-account.ts";
 export function appAccount(host: AccountHost): WithAccount {
   const { joinAccount, recover, ...methods } = accountCalls(host);
   const ofNode = watchedStatus(host);
-  const status = derived([ofNode, heldEdits], () => withUnsaved(ofNode.read().value, heldEdits.teamIds()));
+  const status = derived([ofNode, heldEdits, heldMarks], () =>
+    withHeldMarks(withUnsaved(ofNode.read().value, heldEdits.ids())),
+  );
   const livePart = <Part>(partOf: (value: AccountStatus) => Part) =>
     liveOf(derived([status], () => partOf(status.read().value)));
+  const teams = livePart((value) => value.teams.filter(({ isDeleted }) => !isDeleted));
+  // A node syncs from its start, so the first listener also gets the notices that have arrived before it.
+  let unheardSinceMs: number | undefined = Date.now();
 
   return {
     account: checkCalls(
@@ -35,7 +40,23 @@ export function appAccount(host: AccountHost): WithAccount {
       { ...methods, status: liveOf(status), isSaved: livePart(({ isSaved }) => isSaved) },
       ACCOUNT_RULES,
     ),
-    teams: livePart(({ teams }) => teams.filter(({ isDeleted }) => !isDeleted)),
+    teams,
+    onNotice(listener) {
+      const { accountSchema, device } = accountAccess(host);
+      // This throws if the app has no accounts.
+      accountSchema();
+      const listening = { teams, device, listener, sinceMs: unheardSinceMs ?? Date.now() };
+      const stopped = new AbortController();
+      // A page that cannot load the code still works, and hears only its open teams.
+      import("../notices/in-all-teams.ts")
+        .then(({ hearAllTeams }) => {
+          if (stopped.signal.aborted) return;
+          unheardSinceMs = undefined;
+          hearAllTeams(listening, stopped.signal);
+        })
+        .catch(() => undefined);
+      return () => stopped.abort();
+    },
     joinAccount,
     recover,
   };
@@ -95,4 +116,11 @@ function withUnsaved(status: AccountStatus, teamIds: readonly string[]): Account
   if (teamIds.length === 0) return status;
   const teams = status.teams.map((team) => (teamIds.includes(team.id) ? { ...team, isSaved: false } : team));
   return { ...status, isSaved: false, teams };
+}
+
+function withHeldMarks(status: AccountStatus): AccountStatus {
+  const isHeld = status.devices.some(
+    ({ isThisDevice, key }) => isThisDevice && heldMarks.ids().includes(key),
+  );
+  return isHeld ? { ...status, isSaved: false } : status;
 }

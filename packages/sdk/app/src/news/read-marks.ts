@@ -3,7 +3,7 @@
  * decides when to write.
  *
  * A mark counts at once, but is written later, because an account has little room on its keeper, which holds each write
- * for weeks.
+ * for weeks. Until then, the account does not count as saved.
  */
 import type { Device, StoreHandle } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
@@ -12,6 +12,8 @@ import { coversAll, type Clocks, type RowsClient } from "@lattice/rows/client";
 import { MARK_CONFIRM_MS, MARK_DELAY_MS, MARK_PAUSE_MS } from "../limits.ts";
 import { storeClosed } from "../reading/store-closed.ts";
 import type { TeamParts } from "../team-parts.ts";
+import { afterWrites } from "../writing/after-writes.ts";
+import { heldMarks } from "../writing/held-edits.ts";
 import { followMarks, hasPeers, isWriteDue, withPrivateStore, writeMarks } from "./mark-rows.ts";
 import { clocksIn, Marks } from "./marks.ts";
 import { PageMarks } from "./page-marks.ts";
@@ -25,6 +27,8 @@ export class ReadMarks {
   readonly #parts: TeamParts;
   readonly #device: Device;
   readonly #page: PageMarks;
+  /** Names this device in `heldMarks`. */
+  readonly #holder: { readonly id: string };
   readonly #closing = new AbortController();
   /** Each use of the private store keeps the node running, so the team's `close` waits for them. */
   readonly #uses = new Set<Promise<void>>();
@@ -40,22 +44,22 @@ export class ReadMarks {
     this.#scope = scope;
     this.#parts = parts;
     this.#device = device;
-    this.#page = new PageMarks({ scope, deviceKey: parts.people.me().key });
+    this.#holder = { id: parts.people.me().key };
+    this.#page = new PageMarks({ scope, deviceKey: this.#holder.id });
     parts.savingSteps.add(() => this.#save("always"));
     parts.confirmingSteps.add((signal) => this.#confirm(signal));
     parts.closingSteps.add(() => this.#close());
-    const onChange = (group: string, clocks: Clocks): void => this.#raise([[group, clocks]]);
+    // The tab that has made a mark may close before it has written that.
+    const onChange = (group: string, clocks: Clocks): void => this.#hold(group, clocks);
     this.#page.watch({ onChange, onHide: () => void this.#save("if due") }, parts.closed);
     // An earlier page may have left marks.
     for (const [group, clocks] of this.#page.read()) this.mark(group, clocks);
   }
 
-  mark(group: string, births: Clocks): void {
-    if (coversAll(this.marks.of(group), births)) return;
-    this.#unwritten.raise(group, births);
-    this.#page.raise(group, births);
-    this.#saveLater();
-    this.#raise([[group, births]]);
+  mark(group: string, clocks: Clocks): void {
+    if (coversAll(this.marks.of(group), clocks)) return;
+    this.#page.raise(group, clocks);
+    this.#hold(group, clocks);
   }
 
   /** Follows the account's marks until the signal aborts, or must be called again. `onStep` first runs when all are there. */
@@ -64,9 +68,13 @@ export class ReadMarks {
     await this.#withStore(async (store) => {
       try {
         for await (const stored of followMarks(store, this.#scope, over)) {
-          this.#raise(
-            Array.from(stored.elementsByGroup, ([group, elements]) => [group, clocksIn(elements)] as const),
+          const marks = new Map(
+            Array.from(stored.elementsByGroup, ([group, elements]) => [group, clocksIn(elements)]),
           );
+          for (const [group, ms] of stored.birthsOnlyMsByGroup) this.marks.birthsOnlyMsByGroup.set(group, ms);
+          this.#raise(marks);
+          // Another tab may have written the marks that this one holds.
+          this.#noteWritten(marks);
           onStep();
         }
       } catch (cause) {
@@ -75,6 +83,27 @@ export class ReadMarks {
         throw new LatticeError("unavailable", "the private tables are closed", { cause });
       }
     });
+  }
+
+  #hold(group: string, clocks: Clocks): void {
+    if (coversAll(this.marks.of(group), clocks)) return;
+    this.#unwritten.raise(group, clocks);
+    this.#reportHeld();
+    this.#saveLater();
+    this.#raise([[group, clocks]]);
+  }
+
+  #noteWritten(marks: ReadonlyMap<string, Clocks>): void {
+    const heldCount = this.#unwritten.byGroup.size;
+    this.#unwritten.forget(marks);
+    if (this.#unwritten.byGroup.size === heldCount) return;
+    // The node reports the write a moment later, and the account must not pass for saved in between.
+    for (const listener of Array.from(afterWrites)) listener(this.#scope);
+    this.#reportHeld();
+  }
+
+  #reportHeld(): void {
+    heldMarks.note(this.#holder, this.#unwritten.byGroup.size > 0 && !this.#closing.signal.aborted);
   }
 
   #raise(marks: Iterable<readonly [group: string, clocks: Clocks]>): void {
@@ -108,7 +137,7 @@ export class ReadMarks {
         const written = new Map(this.#unwritten.byGroup);
         await writeMarks(store, this.#scope, written);
         this.#unconfirmed = written;
-        this.#unwritten.forget(written);
+        this.#noteWritten(written);
         this.#page.forget(written);
       });
     } catch (caught) {
@@ -150,6 +179,7 @@ export class ReadMarks {
   async #close(): Promise<void> {
     this.#closing.abort(storeClosed());
     this.#cancelTimer?.();
+    this.#reportHeld();
     // The caller of each use gets its error.
     await Promise.allSettled(this.#uses);
   }

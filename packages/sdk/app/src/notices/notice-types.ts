@@ -20,3 +20,10 @@ export interface Notice extends NoticeText {
   /** When it was sent, which may be up to a day ago. */
   readonly written: Date;
 }
+
+/** What {@link App.onNotice} reports. The team need not be open, so the sender has only an id and a name. */
+export interface AppNotice extends Omit<Notice, "from"> {
+  readonly from: Pick<Person, "id" | "name">;
+  /** The team in which it was sent. Its `url` leads to a page of that team. */
+  readonly team: { readonly id: string; readonly name: string };
+}

@@ -3,9 +3,10 @@ import type { NoticeInfo } from "@lattice/handle";
 import { RetryingStream } from "@lattice/model/internal/retrying-stream";
 import { Watchers } from "@lattice/model/internal/watchers";
 import { RETRY_MS } from "../limits.ts";
-import type { People } from "../people/people.ts";
+import type { People, Person } from "../people/people.ts";
 import type { TeamParts } from "../team-parts.ts";
 import type { Team } from "../team.ts";
+import { noticeOf } from "./notice-of.ts";
 import type { Notice } from "./notice-types.ts";
 
 export function onNoticeOf(parts: TeamParts): Team["onNotice"] {
@@ -13,7 +14,7 @@ export function onNoticeOf(parts: TeamParts): Team["onNotice"] {
   const listeners = new Set<(notice: Notice) => Promise<unknown>>();
   const report = (info: NoticeInfo): void => {
     if (closed.aborted) return;
-    const notice = noticeOf(info, people);
+    const notice = noticeOf(info, senderOf(info, people));
     // oxlint-disable-next-line no-console -- An uncaught error would end a program in Node, with its other listeners.
     for (const listener of Array.from(listeners)) listener(notice).catch(console.error);
   };
@@ -50,21 +51,10 @@ export function onNoticeOf(parts: TeamParts): Team["onNotice"] {
   };
 }
 
-function noticeOf(info: NoticeInfo, people: People): Notice {
-  const { id, fromPerson, fromName, fromDevice, title, body, url, tag, writtenMs } = info;
+function senderOf({ fromPerson, fromName, fromDevice }: NoticeInfo, people: People): Person {
   const known = people.get(fromDevice);
   // The list of members has its own stream, which may not have brought a new sender yet.
-  const from =
-    known.name === fromName
-      ? known
-      : { ...known, id: fromPerson, name: fromName, isMe: fromPerson === people.me().id };
-  return {
-    id,
-    from,
-    title,
-    ...(body && { body }),
-    ...(url && { url }),
-    ...(tag && { tag }),
-    written: new Date(writtenMs),
-  };
+  return known.name === fromName
+    ? known
+    : { ...known, id: fromPerson, name: fromName, isMe: fromPerson === people.me().id };
 }

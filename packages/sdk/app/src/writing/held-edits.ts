@@ -8,22 +8,30 @@
  */
 import { Listeners } from "@lattice/store/live";
 
-/** The key is the handle of the root store, because a program can open one team several times. */
-const teamIdByHandle = new Map<object, string>();
-const listeners = new Listeners();
+class Holders {
+  /** The key is an object, because a program can open one team several times. */
+  readonly #idByHolder = new Map<object, string>();
+  readonly #listeners = new Listeners();
 
-export const heldEdits = {
-  teamIds: (): string[] => [...teamIdByHandle.values()],
+  ids(): string[] {
+    return [...this.#idByHolder.values()];
+  }
 
   /** Returns a function that stops watching. */
-  watch: (onChange: () => void): (() => void) => listeners.add(onChange),
+  watch(onChange: () => void): () => void {
+    return this.#listeners.add(onChange);
+  }
 
-  note(handle: { readonly id: string }, hasEdits: boolean): void {
-    const hadEdits = teamIdByHandle.has(handle);
-    if (hasEdits === hadEdits) return;
+  note(holder: { readonly id: string }, isHolding: boolean): void {
+    if (isHolding === this.#idByHolder.has(holder)) return;
 
-    if (hasEdits) teamIdByHandle.set(handle, handle.id);
-    else teamIdByHandle.delete(handle);
-    listeners.notify();
-  },
-};
+    if (isHolding) this.#idByHolder.set(holder, holder.id);
+    else this.#idByHolder.delete(holder);
+    this.#listeners.notify();
+  }
+}
+
+/** Has the ids of the teams. */
+export const heldEdits: Holders = new Holders();
+/** Has the keys of the devices with unwritten marks of read rows, which belong to the account and to no team. */
+export const heldMarks: Holders = new Holders();

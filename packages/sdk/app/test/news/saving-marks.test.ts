@@ -59,6 +59,26 @@ it("writes a mark soon, later ones after a pause, and only the latest clock of e
   expect((await own.tablesStore.client.tables({})).tables).toEqual([]);
 });
 
+it("the account is not saved until a keeper has its marks", async () => {
+  const { mesh, keeper, ann, ben, own, read } = await scene();
+  await ann.savePhrase();
+  const bens = await watched(ben.app.account.isSaved);
+  const anns = await watched(ann.app.account.isSaved);
+  await until(() => bens.now() && anns.now());
+  const [[writeMark] = []] = await read("hall1");
+  expect(bens.now()).toBe(false);
+  await until(() => anns.now());
+
+  mesh.cut(ben.node, keeper);
+  const seenCount = bens.seen.length;
+  writeMark!();
+  await until(async () => (await own.store.status()).unconfirmedCount > 0);
+  await ben.team.flush();
+  expect(bens.seen.slice(seenCount).filter(({ value }) => value)).toEqual([]);
+  mesh.heal(ben.node, keeper);
+  await until(() => bens.now());
+});
+
 it("the team's `confirmed` delivers the marks", async () => {
   const { mesh, keeper, ben, own, timers, read } = await scene();
   await own.confirmed();

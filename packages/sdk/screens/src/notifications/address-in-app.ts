@@ -19,6 +19,13 @@ export function addressInApp(url: string | undefined, page: URL, start?: string)
   }
 }
 
+/** Makes an address name this team, whatever team the sender has put into it. */
+export function inTeam(address: URL, id: string): string {
+  const named = new URL(address);
+  named.searchParams.set("team", id);
+  return named.href;
+}
+
 /** Returns the scope of the Vite plugin's service worker, which is the app's base. Only a build has one. */
 export function workerScope(): string | undefined {
   const script = document.querySelector<HTMLScriptElement>('script[src$="register-service-worker.js"]');
