@@ -13,6 +13,7 @@ import {
 } from "./cell.ts";
 import { OPERATIONS } from "./operations/all-operations.ts";
 import { ON_CIRCLES } from "./operations/on-circles.ts";
+import { ON_NOTICES } from "./operations/on-notices.ts";
 
 /** These cells have shown a fault that needs more than two of their values. */
 const ONCE_BROKEN: readonly string[] = [
@@ -54,6 +55,13 @@ const OF_CIRCLES: readonly string[] = [
   "unlockCircles,renewed,recovered,up,right,app",
   "unlockCircles,reader,secondOff,down,right,command",
   "unlockCircles,owner,secondOff,up,wrong,command",
+];
+
+/** CI runs only these cells of the operations on notices. */
+const OF_NOTICES: readonly string[] = [
+  "notify,writer,only,down,right,app",
+  "notify,removed,only,up,right,command",
+  "askForPush,reader,only,up,right,app",
 ];
 
 /** CI runs these cells of the fourth law. Each operation ends a run, a copy, a key or a role. */
@@ -143,7 +151,7 @@ export function coveringCells(): Cell[] {
       chosen.push(each.cell);
       for (const pair of each.openPairs) met.add(pair);
     }
-  return [...chosen, ...[...OF_CIRCLES, ...OF_HEEDLESS_PEOPLE].flatMap(cellsWith)];
+  return [...chosen, ...[...OF_CIRCLES, ...OF_NOTICES, ...OF_HEEDLESS_PEOPLE].flatMap(cellsWith)];
 }
 
 /** Roughly how much a situation adds to the time of a cell. */
@@ -161,5 +169,5 @@ export function pairsOf(cell: Cell): string[] {
 
 /** CI runs only a chosen few of the other cells. */
 function isPaired({ operation, isHeedless }: Cell): boolean {
-  return !isHeedless && !(operation in ON_CIRCLES);
+  return !isHeedless && !(operation in ON_CIRCLES) && !(operation in ON_NOTICES);
 }

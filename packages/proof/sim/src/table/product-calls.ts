@@ -8,8 +8,6 @@ type ProductCall = keyof typeof OPERATIONS | `account.${keyof Account}`;
 /** The calls that need no operation, each with its reason. */
 const EXEMPT: Readonly<Partial<Record<ProductCall, string>>> = {
   newPhrase: "it only draws twelve words, and neither reads nor changes anything",
-  notify: "it writes to the tables like a row, and changes neither people nor accounts",
-  setPush: "it changes neither people nor accounts, and only a keeper stores anything",
   "account.canUsePasskeys": "it only asks the browser",
   "account.isSaved": "it is one field of `account.status`",
 };

@@ -165,6 +165,8 @@ export function appEdge(node: Node, options: AppOptions): Edge {
     deleteAccount: account.delete,
     signOut: async (id, { phrase, force = false }) =>
       await (hasAccounts ? account : await open(id)).signOut({ phrase, force }),
+    notify: async (id, { to, title }) => await (await open(id)).notify([to], { title }),
+    askForPush: async (id) => (await (await open(id)).store.operations.setPush({ dryRun: true })).state,
     async insert(id, { table: name, text, hasFile }) {
       const { tables, upload } = await open(id);
       const scan = hasFile ? await upload(new Blob([text])) : undefined;

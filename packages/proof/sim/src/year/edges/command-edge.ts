@@ -101,6 +101,8 @@ export function commandEdge(node: Node): Edge {
     recover: (wanted) => call("recoverAccount", wanted),
     removeDevice: (change) => call("removeFromAccount", { ...change, sinceMs: BigInt(change.sinceMs) }),
     deleteAccount: (choices) => call("deleteAccount", choices),
+    notify: (store, { to, title }) => call("notify", { store, to: [to], title }),
+    askForPush: async (store) => (await client.store.setPush({ store, dryRun: true })).state,
     async insert(store, { table, text, hasFile }) {
       const { person } = (await client.store.listPeers({ store })).peers.find(({ self }) => self)!;
       const id = table === "costs" ? authorsId(toHex(person!.id), text) : text;

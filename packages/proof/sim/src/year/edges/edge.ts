@@ -113,6 +113,10 @@ export interface Edge {
   /** The command cannot do that. */
   signOut?(team: string, choices: Choices): Promise<void>;
 
+  notify(team: string, notice: { to: string; title: string }): Promise<unknown>;
+  /** Asks the team's keepers whether they offer push, and resolves with their answer. */
+  askForPush(team: string): Promise<string>;
+
   /** Resolves with the id of the row. */
   insert(team: string, row: NewRow): Promise<string>;
   edit(team: string, row: NewRow & { id: string }): Promise<unknown>;
