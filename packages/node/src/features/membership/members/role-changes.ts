@@ -84,7 +84,7 @@ export class RoleChanges {
   /**
    * Removes a person or a device. A removed device gets no more sessions, so this first fetches the child stores and
    * files that only it holds, and throws if it cannot. It also throws if only it can open some rows of a circle.
-   * `force` skips both.
+   * `force` skips both. Without a time, the devices that a removed one has added stay.
    */
   async remove(
     store: Store,
@@ -97,14 +97,17 @@ export class RoleChanges {
     const { catalog, features, account } = this.#options;
     const root = catalog.openRootOf(store);
     const actor = this.#actorOf(root, rest.phrase);
-    const isSynced = await this.#sync(root, { ...rest, force, signal });
+    const isSynced = await this.#sync(root, this.#withStayingDevices(root, { ...rest, force, signal }));
     const request = { ...rest, signal, role: Role.UNSPECIFIED, actor, force, isSynced };
+    // Each sync and each fetch may bring further devices, so those that stay are found just before a write.
+    const write = (more: { readonly isDryRun?: true } = {}): Promise<RoleOutcome> =>
+      this.#writer.write(root, this.#withStayingDevices(root, { ...request, ...more }));
     // An encrypted store uses the phrase to open locked writes, which the removal would otherwise cut.
     if (rest.phrase !== undefined)
       await features.emit("onPhraseUsed", root, account.seniorPhrase(root, rest.phrase));
 
     // A dry run refuses an impossible removal before anything is fetched, and names the devices that go.
-    let outcome = await this.#writer.write(root, { ...request, isDryRun: true });
+    let outcome = await write({ isDryRun: true });
     const members = outcome.devices;
     if (request.isDryRun === true) {
       const atRisk = members.length > 0 ? await this.#rescue.plan(root, { members, signal }) : [];
@@ -114,7 +117,7 @@ export class RoleChanges {
     const stranded = force ? [] : strandedAmong(outcome.warnings ?? []);
     const remove = async (): Promise<RoleOutcome> => {
       assertNoneStranded(stranded);
-      return await this.#writer.write(root, request);
+      return await write();
     };
     // Only devices hold data, so there is nothing to fetch if none goes.
     if (force || members.length === 0) return await remove();
@@ -271,6 +274,12 @@ export class RoleChanges {
     return mayBeOutdated && this.#options.membership.peersOf(root).length > leaving.length;
   }
 
+  #withStayingDevices<Request extends Omit<RoleRequest, "role">>(root: Store, request: Request): Request {
+    if (request.device === undefined) return request;
+    const staying = devicesThatStay(root.system, request, this.#options.account.newerPhrases(root));
+    return { ...request, device: { keep: [...request.device.keep, ...staying] } };
+  }
+
   /** A phrase that came after this device ranks below it. The device then signs, because it can do more. */
   #actorOf(root: Store, phrase: string | undefined): Actor {
     const given = givenActor(root, phrase, this.#options);
@@ -278,13 +287,9 @@ export class RoleChanges {
   }
 
   /** Resolves with whether the sync has succeeded. With `force`, the targets may be stolen, so they are not asked. */
-  async #sync(root: Store, request: Omit<RoleRequest, "role">): Promise<boolean> {
-    const { member, device, force, signal } = request;
-    const staying = device
-      ? devicesThatStay(root.system, request, this.#options.account.newerPhrases(root))
-      : [];
+  async #sync(root: Store, { member, device, force, signal }: Omit<RoleRequest, "role">): Promise<boolean> {
     const targets = device
-      ? deviceAndOffspring(root.system, member, [root.author, ...device.keep, ...staying])
+      ? deviceAndOffspring(root.system, member, [root.author, ...device.keep])
       : presentKeys(root.system, member);
     const isSynced = await syncBeforeCut(
       root,

@@ -42,7 +42,7 @@ export interface RoleRequest {
   readonly phrase?: string | undefined;
   /** Lets a newer phrase go with the device, although the user has not given the earlier one. */
   readonly withoutPhrase?: boolean | undefined;
-  /** Removes only this device. With `sinceMs`, those that it has added go too, except `keep` and this node. */
+  /** Removes only this device and those that it has added, except `keep` and this node. */
   readonly device?: { readonly keep: readonly PubKey[] } | undefined;
 }
 

@@ -19,7 +19,7 @@ import { keysToReadmit } from "../people/has-gone-alone.ts";
 import { includesBytes } from "./key-checks.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
 import { takesNewerPhrase } from "./newer-phrase.ts";
-import { deviceAndOffspring, devicesThatStay, keysAbove, keysToRemove } from "./revocation-targets.ts";
+import { deviceAndOffspring, keysAbove, keysToRemove } from "./revocation-targets.ts";
 import type { Revoker, RevokerOptions } from "./revoker.ts";
 import {
   devicesAmong,
@@ -93,15 +93,14 @@ export class RoleWriter {
     return { from, to: role, devices, ...revoked, warnings: [...revoked.warnings, ...warnings] };
   }
 
-  /** Removes one device or recovery key, and the keys that it has added, except `keep` and `devicesThatStay`. */
+  /** Removes one device or recovery key, and the keys that it has added, except those in `keep`. */
   async #removeDevice(root: Store, request: Acting, keep: readonly PubKey[]): Promise<RoleOutcome> {
     const { system, roster, author } = root;
     const { member } = request;
     if (equalBytes(member, author)) throw cannotRemoveItself();
 
-    const staying = devicesThatStay(system, request, this.#options.account.newerPhrases(root));
     // This node and the actor stay, even if the removed key has added them.
-    const spared = [author, request.actor.key, ...keep, ...staying];
+    const spared = [author, request.actor.key, ...keep];
     const findTargets = () => deviceAndOffspring(system, member, spared);
     const targets = findTargets();
     const devices = devicesAmong(root, targets);
@@ -117,8 +116,8 @@ export class RoleWriter {
 
     // A key that is in two persons keeps the role that the actor could not take. A dry run cannot find those, because
     // all targets still have their roles.
-    const survivors = request.isDryRun === true ? [] : devicesAmong(root, targets);
-    for (const key of survivors)
+    const staying = request.isDryRun === true ? [] : devicesAmong(root, targets);
+    for (const key of staying)
       warnings.push(
         `${system.memberName(key) || "the device"} has joined another person too: ask an admin to remove it`,
       );

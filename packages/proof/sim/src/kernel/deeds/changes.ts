@@ -142,14 +142,10 @@ export async function removeDevice(turn: Turn, given?: Command): Promise<boolean
     (key) => isDevice(key) && !key.isHostile && key !== target && random.chance(0.3),
   );
   const device = { keep: kept.map(({ publicKey }) => publicKey) };
-  // Without a time, the removal of a device spares all other present ones.
-  const { system } = cast.siteOf(user).root;
-  const isAlone = command.sinceMs === undefined && system.kindOf(target.publicKey) === KeyKind.UNSPECIFIED;
-  const others = isAlone ? cast.keys.filter((key) => key !== target && system.isMember(key.publicKey)) : [];
   const done = await change(turn, command, { what: "devices removed", role: Role.UNSPECIFIED, device });
   if (done === undefined) return false;
   const { before, after, present, person, promise } = done;
-  const line = { target: target.id, person, spared: [user, ...kept, ...others].map(({ id }) => id) };
+  const line = { target: target.id, person, spared: [user, ...kept].map(({ id }) => id) };
   const isGone = ({ id }: Key): boolean => [before, after].some((roles) => isOffspring(roles, id, line));
   checkRemoved(cast, done, [...present, ...presentIn(cast, cast.siteOf(user), person)].filter(isGone));
   // A cut can let a revocation count again that its author had hidden behind a step down.
