@@ -128,7 +128,8 @@ it("returns to a keeper whose backup lacks a theft, and the thief does not", asy
   const burner = await linked(mesh, laptop, "burner");
   const tablet = await recover();
   await Promise.all([laptop.stop(), burner.stop()]);
-  await tablet.client.node.removeFromAccount({ device: "laptop", phrase, force: true });
+  const sinceMs = BigInt(Math.floor(mesh.clock.now()));
+  await tablet.client.node.removeFromAccount({ device: "laptop", phrase, sinceMs, force: true });
   await tablet.stop();
   await restore();
   await Promise.all([laptop.start(), burner.start()]);

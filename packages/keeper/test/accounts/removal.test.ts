@@ -170,7 +170,8 @@ it("removes what a stolen device has linked, also after that device has signed o
   await (await phone.node.account()).signOut(new AbortController().signal);
   await mesh.pass(5_000);
   expect(devicesIn(laptop, "flat")).toEqual(["burner", "laptop"]);
-  const reply = await laptop.client.node.removeFromAccount({ device: toHex(phone.self), force: true });
+  const theft = { device: toHex(phone.self), sinceMs: await moment(mesh), force: true };
+  const reply = await laptop.client.node.removeFromAccount(theft);
   expect([reply.failures, devicesIn(laptop, "flat")]).toEqual([[], ["laptop"]]);
 });
 
