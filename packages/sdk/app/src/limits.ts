@@ -12,6 +12,8 @@ export const UNDO_STEP_COUNT_MAX = 200;
 export const MARK_DELAY_MS = 2_000;
 /** After a write of marks, the next one waits this long, unless the page hides or the team is flushed. The account is unsaved meanwhile. */
 export const MARK_PAUSE_MS = 10_000;
+/** If a write of marks has failed or is not due yet, the pause before the next attempt grows up to this. */
+export const MARK_RETRY_MS_MAX: number = 5 * 60_000;
 /** An account notes at most this many rows of a table that have moved to another group while they were unread. */
 export const MOVED_UNREAD_COUNT_MAX = 1_000;
 /** `team.confirmed` waits this long for a second copy of new marks. The account's peers may be away while the team's are not. */

@@ -9,7 +9,7 @@ import type { Device, StoreHandle } from "@lattice/handle";
 import { LatticeError } from "@lattice/model";
 import { later } from "@lattice/model/internal/later";
 import { coversAll, type Clocks, type RowsClient } from "@lattice/rows/client";
-import { MARK_CONFIRM_MS, MARK_DELAY_MS, MARK_PAUSE_MS } from "../limits.ts";
+import { MARK_CONFIRM_MS, MARK_DELAY_MS, MARK_PAUSE_MS, MARK_RETRY_MS_MAX } from "../limits.ts";
 import { storeClosed } from "../reading/store-closed.ts";
 import type { TeamParts } from "../team-parts.ts";
 import { afterWrites } from "../writing/after-writes.ts";
@@ -36,6 +36,8 @@ export class ReadMarks {
   #lastSave = Promise.resolve();
   /** By `performance.now()`. */
   #writtenMs = -Infinity;
+  /** It doubles with each attempt that writes nothing. */
+  #pauseMs = MARK_PAUSE_MS;
   /** The last write, until `#confirm` has waited for it. */
   #unconfirmed: object | undefined;
   #cancelTimer: (() => void) | undefined;
@@ -114,7 +116,7 @@ export class ReadMarks {
 
   #saveLater(): void {
     if (this.#cancelTimer !== undefined || this.#closing.signal.aborted) return;
-    const delayMs = Math.max(MARK_DELAY_MS, this.#writtenMs + MARK_PAUSE_MS - performance.now());
+    const delayMs = Math.max(MARK_DELAY_MS, this.#writtenMs + this.#pauseMs - performance.now());
     this.#cancelTimer = later(delayMs, () => void this.#save("if due"));
   }
 
@@ -131,12 +133,14 @@ export class ReadMarks {
     for (const [group, clocks] of this.#page.read()) this.#unwritten.raise(group, clocks);
     if (this.#unwritten.byGroup.size === 0) return;
     this.#writtenMs = performance.now();
+    this.#pauseMs = Math.min(2 * this.#pauseMs, MARK_RETRY_MS_MAX);
     try {
       await this.#withStore(async (store) => {
         if (when === "if due" && !(await isWriteDue(store, this.#scope))) return;
         const written = new Map(this.#unwritten.byGroup);
         await writeMarks(store, this.#scope, written);
         this.#unconfirmed = written;
+        this.#pauseMs = MARK_PAUSE_MS;
         this.#noteWritten(written);
         this.#page.forget(written);
       });
