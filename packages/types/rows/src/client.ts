@@ -5,6 +5,7 @@
  */
 export { RowsClient } from "./gen/lattice/rows/v1/rows.client.ts";
 export * as rowsV1 from "./gen/lattice/rows/v1/rows.ts";
+export { fieldOfInstant, instantField, instantOf } from "./instants.ts";
 export {
   CHOICE_COUNT_MAX,
   CONDITION_COUNT_MAX,
@@ -50,7 +51,11 @@ export {
   notOwnText,
   shownName,
   shortAuthor,
+  splitName,
   storedName,
+  WRITE_RULES,
   type WriteRule,
 } from "./rules.ts";
+export { RANK, type Accepted } from "./totals/accepted.ts";
+export { Tally } from "./totals/tally.ts";
 export { ROWS_TYPE } from "./type-name.ts";

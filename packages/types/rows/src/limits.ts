@@ -153,6 +153,8 @@ export const COLLATED_UNIT_COUNT_MAX = 256;
 export const INDEXED_ELEMENT_COUNT_MAX = 16;
 /** The conditions of one query that use an index. */
 export const INDEXED_CONDITION_COUNT_MAX = 8;
+/** The further fields whose values a count takes from indexes. With more, it reads the rows. */
+export const INDEXED_CHECK_COUNT_MAX = 12;
 /** The fields for which one table keeps an index, and also those whose texts one store keeps for searches. */
 export const INDEX_COUNT_MAX = 24;
 /** The searched texts that one store keeps in memory. */

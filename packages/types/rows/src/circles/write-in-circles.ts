@@ -92,6 +92,8 @@ function circlesIn(rows: readonly { readonly table: string }[], tables: OpenTabl
 
 /** Throws if a circle cannot take the change. Returns false if it must be skipped. */
 function admitsChange({ read }: Context, change: Change, table: OpenTable | undefined): boolean {
+  if (change.movedFrom !== undefined)
+    throw new LatticeError("invalid-argument", "a write that names a circle cannot move a row");
   if (table === undefined) return true;
   checkRowId(change.id);
   checkContents(change, table);

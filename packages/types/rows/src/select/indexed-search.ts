@@ -38,6 +38,20 @@ interface Filter {
   readonly holds: (value: Json) => boolean;
 }
 
+/** A row that meets a query. It is valid only until the search goes on. */
+export interface Match {
+  /** Set if the index has found the row. It does not read the row, and knows the fields that the search was given. */
+  readonly keyOf?: (field: string) => Json;
+  readonly read: FieldReader;
+}
+
+interface SearchNeeds {
+  readonly turn: Turn;
+  readonly isOrdered: boolean;
+  /** The fields whose keys `matches` must know. */
+  readonly fields?: readonly string[];
+}
+
 /** Some slots of a column. */
 interface ColumnPart {
   readonly column: Column;
@@ -86,11 +100,11 @@ function onlySearchesText(condition: Condition): boolean {
 export function* indexedSearch(
   context: IndexContext,
   selection: Selection,
-  { turn, isOrdered }: { readonly turn: Turn; readonly isOrdered: boolean },
+  { turn, isOrdered, fields = [] }: SearchNeeds,
 ): Steps<never, IndexedSearch | undefined> {
   const conditions = indexedConditions(selection);
   const orderFields = isOrdered ? selection.orderBy.map(orderedField) : [];
-  const neededFields = [...orderFields, ...conditions.map(([field]) => field)];
+  const neededFields = [...orderFields, ...conditions.map(([field]) => field), ...fields];
   // The other columns are only looked up by slot, so they need no order.
   const narrowFields = conditions.filter(([, condition]) => isNarrow(condition)).map(([field]) => field);
   const firstTerm = isOrdered ? orderTermOf(selection.orderBy[0]!) : undefined;
@@ -168,9 +182,7 @@ class IndexedSearch {
    * order.
    */
   *count(): Steps<never, number> {
-    const [smallest] = this.#narrowParts;
-    const order = smallest?.order;
-    const intervals = smallest?.intervals ?? [{ from: 0, to: this.#slotCount }];
+    const { order, intervals } = this.#smallestPart;
     let count = 0;
     for (const { from, to } of intervals) {
       for (let at = from; at < to; at++) {
@@ -179,6 +191,40 @@ class IndexedSearch {
       }
     }
     return count;
+  }
+
+  /** Yields the rows that `count` counts. For speed, all are the same object. */
+  *matches(): Steps<Match> {
+    const { context, selection, index, columns, turn } = this.#options;
+    let slot = 0;
+    let row: StoredRow | undefined;
+    const match: Match = {
+      keyOf: (field) => columns.get(field)!.keys[slot]!,
+      read(name) {
+        const id = index.slots.ids.at(slot);
+        if (name === "id") return id;
+        if (row === undefined) {
+          row = new StoredRow(context.read, { table: selection.table, id });
+          turn.spend(row.cost);
+        }
+        return row.exists ? readerOf(row, selection)(name) : undefined;
+      },
+    };
+
+    const { order, intervals } = this.#smallestPart;
+    for (const { from, to } of intervals) {
+      for (let at = from; at < to; at++) {
+        slot = order === undefined ? at : order[at]!;
+        row = undefined;
+        if (this.#passes(slot)) yield match;
+        if (turn.isOverAfter(SLOT_COST)) yield;
+      }
+    }
+  }
+
+  /** Without an order, the intervals are of the slots themselves. */
+  get #smallestPart(): { readonly order?: Int32Array; readonly intervals: readonly Interval[] } {
+    return this.#narrowParts[0] ?? { intervals: [{ from: 0, to: this.#slotCount }] };
   }
 
   /**

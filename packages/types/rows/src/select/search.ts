@@ -15,6 +15,7 @@
  * may be missing or come twice, but all others come once.
  */
 import type { StateRange } from "@lattice/store";
+import { INDEXED_CHECK_COUNT_MAX } from "../limits.ts";
 import { idProblem } from "../names.ts";
 import { orderTermOf } from "../order-term.ts";
 import { compareRows, matches, type FieldReader } from "../query.ts";
@@ -23,7 +24,7 @@ import { rangeUnder, rowKey } from "../state/keys.ts";
 import { scanBatch, type Batch } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { inOrder } from "./in-order.ts";
-import { indexedConditions, indexedSearch } from "./indexed-search.ts";
+import { indexedConditions, indexedSearch, type Match } from "./indexed-search.ts";
 import { orderedField, readerOf, type Selection } from "./selection.ts";
 import type { IndexContext } from "./table-indexes.ts";
 import { textCandidates } from "./text-candidates.ts";
@@ -105,6 +106,33 @@ export class Search {
       else count += 1;
     }
     return count;
+  }
+
+  /**
+   * Yields the rows that `count` counts, in no order, for a caller that looks at these fields. Without `fields`, each row
+   * is read, as those of a circle must be.
+   */
+  *matches(fields: readonly string[] | undefined): Steps<Match> {
+    const context = this.#context;
+    const selection = this.#selection;
+    const turn = this.#turn;
+    if (rowCount(context.read, selection.table) === 0) return;
+
+    const ids = this.#namedIds() ?? (yield* textCandidates(context, selection, turn));
+    const fitsIndex =
+      fields !== undefined &&
+      fields.length <= INDEXED_CHECK_COUNT_MAX &&
+      indexedConditions(selection).length === Object.keys(selection.where).length;
+    if (ids === undefined && fitsIndex) {
+      const search = yield* indexedSearch(context, selection, { turn, isOrdered: false, fields });
+      if (search !== undefined) return yield* search.matches();
+    }
+
+    // An order by id keeps each row in its place, so that none comes twice.
+    const rows = ids
+      ? this.#readMatching(ids)
+      : new Search(context, { ...selection, orderBy: ["id"] }).rows();
+    for (const row of rows) yield row && { read: readerOf(row, selection) };
   }
 
   /**

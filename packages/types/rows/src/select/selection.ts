@@ -6,6 +6,7 @@
  */
 import { didYouMean, LatticeError } from "@lattice/model";
 import type { Query } from "../gen/lattice/rows/v1/rows.ts";
+import { fieldOfInstant } from "../instants.ts";
 import { isObject, parseObject } from "../json.ts";
 import { CHOICE_COUNT_MAX, CONDITION_COUNT_MAX, ORDER_COUNT_MAX } from "../limits.ts";
 import { checkFieldName, checkStoredName } from "../names.ts";
@@ -92,7 +93,7 @@ export function selectionOf(query: Partial<Query> & Pick<Query, "table">): Selec
     );
 
   for (const name of [...conditions.map(([field]) => field), ...orderBy.map(orderedField)])
-    if (!BUILT_IN_FIELDS.includes(name)) checkFieldName(name);
+    if (!BUILT_IN_FIELDS.includes(name)) checkFieldName(fieldOfInstant(name) ?? name);
   for (const [field, condition] of conditions) checkCondition(field, condition as Json);
 
   const defaults = new Map(Object.entries(parseObject(query.defaults ?? "", "defaults")));

@@ -12,6 +12,7 @@
  */
 import { utf8 } from "@lattice/model";
 import { damagedState, type StateRange, type StateReader } from "@lattice/store";
+import { fieldOfInstant, instantOf } from "../instants.ts";
 import type { Json } from "../query.ts";
 import { decodeUtf8 } from "../utf8.ts";
 import { kindsOf } from "./catalog.ts";
@@ -220,11 +221,13 @@ export class ScannedRow implements RowName {
     return offset < 0 ? this.whole.exists : hasValueAt(this.#record!, offset);
   }
 
-  /** Takes the name of a field, or `id`, `$author`, `$created` or `$updated`. */
+  /** Takes the name of a field or an instant field, or `id`, `$author`, `$created` or `$updated`. */
   value(name: string): Json | undefined {
     if (name === "id") return this.id;
     // `$author` has no shortcut here. The two times do.
     if (name === "$author") return this.whole.value(name);
+    const timeField = fieldOfInstant(name);
+    if (timeField !== undefined) return instantOf(this.value(timeField));
     if (name[0] === "$") return name === "$created" ? this.#createdMs() : this.#updatedMs();
 
     const offset = this.#find(this.#batch.cellNameOf(name));

@@ -28,6 +28,7 @@ import {
 } from "@lattice/kvstore/internal";
 import { concatBytes, type IntentionId } from "@lattice/model";
 import { damagedState, type StateReader } from "@lattice/store";
+import { fieldOfInstant, instantOf } from "../instants.ts";
 import { ENTRY_WEIGHT, READ_WEIGHT_MAX, RECORD_CELL_COUNT_MAX, VERSION_COUNT_MAX } from "../limits.ts";
 import { compareValues, type Json } from "../query.ts";
 import { authorOf } from "../rules.ts";
@@ -199,7 +200,7 @@ export class StoredRow implements RowName {
   }
 
   /**
-   * Returns what queries see of a field, `id`, `$author`, `$created` or `$updated`.
+   * Returns what queries see of a field, an instant field, `id`, `$author`, `$created` or `$updated`.
    * They do not see files and rich texts.
    */
   value(name: string): Json | undefined {
@@ -208,6 +209,8 @@ export class StoredRow implements RowName {
     if (name === "$author") return authorOf(this, this.origin.author);
     if (name === "$created") return this.createdMs;
     if (name === "$updated") return this.updatedMs;
+    const timeField = fieldOfInstant(name);
+    if (timeField !== undefined) return instantOf(this.value(timeField));
 
     // A set is an array, in the order of its values.
     // That differs from the order of their JSON, in which they are stored.

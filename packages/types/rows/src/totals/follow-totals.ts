@@ -1,16 +1,22 @@
 /**
  * The stream `FollowTotals`, which gives an app live counts and sums by group, such as the number of cards in each
  * column. The first step has all groups, and each later one those that have changed.
+ *
+ * A row that fails the app's schema must not count, and only the app can run that. So the request says which values are
+ * certainly *accepted*. A row with another value is *unchecked*: it is in no total, and the app gets that value instead.
  */
 import type { Context } from "../follow/change-tracker.ts";
 import { followTable } from "../follow/follow-table.ts";
 import type { TotalsEvent, TotalsRequest } from "../gen/lattice/rows/v1/rows.ts";
-import { ENTRY_WEIGHT, REPLY_BYTES_MAX } from "../limits.ts";
 import { checkFieldName } from "../names.ts";
-import { matches } from "../query.ts";
+import { withoutHidden } from "../parents/hidden.ts";
+import { matches, type FieldReader } from "../query.ts";
 import { selectRows } from "../select/select.ts";
 import { BUILT_IN_FIELDS, readerOf, selectionOf } from "../select/selection.ts";
+import { countAccepted } from "./count-accepted.ts";
+import { fieldChecksOf, type FieldCheck } from "./field-check.ts";
 import { Tally } from "./tally.ts";
+import { TotalsPacker } from "./totals-packer.ts";
 
 export async function* followTotals(
   context: Context,
@@ -18,51 +24,83 @@ export async function* followTotals(
   signal: AbortSignal,
 ): AsyncIterable<TotalsEvent> {
   const selection = selectionOf(request);
-  // `by` names the field to group by, and `sum` the one to add up. Each is empty if it is not given. Built-in names
-  // such as `id` and `$author` are allowed here, but `checkFieldName` would refuse them.
-  for (const name of [request.by, request.sum])
-    if (name !== "" && !BUILT_IN_FIELDS.includes(name)) checkFieldName(name);
+  const checks = fieldChecksOf(request.accepted);
+  if (request.isCount === true) {
+    const visible = await withoutHidden(context, selection, request.relations);
+    return yield* countAccepted(context, visible, { checks, signal });
+  }
 
-  const tally = new Tally(request);
+  const totals = new CheckedTotals(request, checks);
   yield* followTable(
     context,
     {
       table: selection.table,
       relations: request.relations,
-      gap: { ...emptyEvent(false), isGap: true },
+      gap: { isFirst: false, totals: [], more: false, isGap: true },
       async load(hidden) {
         for await (const row of selectRows(context, { ...selection, hidden }, signal))
-          tally.set(row.id, readerOf(row, selection));
+          totals.set(row.id, readerOf(row, selection));
       },
       update(row, isVisible) {
         const read = readerOf(row, selection);
-        if (isVisible && matches(selection.where, read)) tally.set(row.id, read);
-        else tally.delete(row.id);
+        if (isVisible && matches(selection.where, read)) totals.set(row.id, read);
+        else totals.delete(row.id);
       },
-      events: (isFirst) => eventsOfStep(tally, isFirst),
+      events: (isFirst) => totals.takeEvents(isFirst),
     },
     signal,
   );
 }
 
-/** The first step has an event even if there are no groups. A later one has none if no group has changed. */
-function* eventsOfStep(tally: Tally, isFirst: boolean): Iterable<TotalsEvent> {
-  let event = emptyEvent(isFirst);
-  let bytes = 0;
-  for (const total of tally.takeChanges()) {
-    // A full event is sent only when a further total follows, so `more` is never followed by an empty event.
-    if (bytes > REPLY_BYTES_MAX) {
-      yield { ...event, more: true };
-      event = emptyEvent(false);
-      bytes = 0;
-    }
-    event.totals.push(total);
-    // This is an upper bound, because a code unit takes at most three bytes in UTF-8.
-    bytes += ENTRY_WEIGHT + 3 * total.key.length;
-  }
-  if (isFirst || event.totals.length > 0) yield event;
-}
+/** Each matching row is either in the tally or unchecked. */
+class CheckedTotals {
+  readonly #checks: readonly FieldCheck[];
+  readonly #talliedFields: readonly string[];
+  readonly #tally: Tally;
+  readonly #uncheckedIds = new Set<string>();
+  /** The entries of `unchecked` for the next step. */
+  readonly #entryById = new Map<string, string>();
 
-function emptyEvent(isFirst: boolean): TotalsEvent {
-  return { isFirst, totals: [], more: false, isGap: false };
+  constructor(request: TotalsRequest, checks: readonly FieldCheck[]) {
+    // `by` names the field to group by, and `sum` the one to add up. Each is empty if it is not given. Built-in names
+    // such as `id` and `$author` are allowed here, but `checkFieldName` would refuse them.
+    this.#talliedFields = [request.by, request.sum].filter((name) => name !== "");
+    for (const name of this.#talliedFields) if (!BUILT_IN_FIELDS.includes(name)) checkFieldName(name);
+    this.#checks = checks;
+    this.#tally = new Tally(request);
+  }
+
+  set(id: string, read: FieldReader): void {
+    const doubtful = this.#checks.filter((check) => !check.accepts(read(check.field)));
+    if (doubtful.length === 0) {
+      this.#endUnchecked(id);
+      return this.#tally.set(id, read);
+    }
+    const fields = doubtful.map(({ field }) => field);
+    const values = Object.fromEntries([...fields, ...this.#talliedFields].map((name) => [name, read(name)]));
+    this.#tally.delete(id);
+    this.#uncheckedIds.add(id);
+    this.#entryById.set(id, JSON.stringify([id, values, fields]));
+  }
+
+  delete(id: string): void {
+    this.#tally.delete(id);
+    this.#endUnchecked(id);
+  }
+
+  *takeEvents(isFirst: boolean): Iterable<TotalsEvent> {
+    const packer = new TotalsPacker(isFirst);
+    for (const entries of [this.#tally.takeChanges(), this.#entryById.values()]) {
+      for (const entry of entries) {
+        const full = packer.add(entry);
+        if (full) yield full;
+      }
+    }
+    this.#entryById.clear();
+    yield* packer.end();
+  }
+
+  #endUnchecked(id: string): void {
+    if (this.#uncheckedIds.delete(id)) this.#entryById.set(id, JSON.stringify([id]));
+  }
 }

@@ -37,6 +37,7 @@ import { contentsOf, elementOf } from "./contents.ts";
 import { digestOf, digestOfAll } from "./digests.ts";
 import { DraftTree } from "./draft-tree.ts";
 import { erasedError, isErased } from "./erased.ts";
+import { assertReplacesNothing, moveInto } from "./move-into.ts";
 import { RowDraft, type Scope } from "./row-draft.ts";
 import { submitDrafts, type Context } from "./submit.ts";
 import { undoOf, writesOfOthers } from "./undo.ts";
@@ -103,6 +104,10 @@ class Transaction {
     for (const change of changes) {
       const draft = this.#draft(change);
       if (this.#erased.has(draft)) continue;
+      if (change.movedFrom !== undefined) {
+        this.#move(draft, change, change.movedFrom);
+        continue;
+      }
       const editsFields = this.#changeExistence(draft, change);
       if (!editsFields) continue;
 
@@ -159,6 +164,19 @@ class Transaction {
           `this node knows no change of kind ${String(change.kind)}: update it`,
         );
     }
+  }
+
+  /** The source gets no marks, so the rows below it stay. */
+  #move(target: RowDraft, change: Change, from: Reference): void {
+    const isUpsert = change.kind === Change_Kind.UPSERT;
+    if ((!isUpsert && change.kind !== Change_Kind.INSERT) || from.table === change.table)
+      throw new LatticeError(
+        "invalid-argument",
+        "only an insert or an upsert into another table moves a row",
+      );
+    moveInto(target, this.#draft(from));
+    this.#editFields(target, change);
+    if (!isUpsert) assertReplacesNothing(target);
   }
 
   #delete(draft: RowDraft, change: Change): void {

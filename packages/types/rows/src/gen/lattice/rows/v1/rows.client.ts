@@ -164,7 +164,7 @@ export interface IRowsClient {
      */
     activity(input: ActivityRequest, options?: RpcOptions): UnaryCall<ActivityRequest, ActivityReply>;
     /**
-     * Ignores `by` and `sum`.
+     * Ignores `by`, `sum` and `accepted`.
      *
      * @generated from protobuf rpc: CountRelated
      */
@@ -385,7 +385,7 @@ export class RowsClient implements IRowsClient, ServiceInfo {
         return stackIntercept<ActivityRequest, ActivityReply>("unary", this._transport, method, opt, input);
     }
     /**
-     * Ignores `by` and `sum`.
+     * Ignores `by`, `sum` and `accepted`.
      *
      * @generated from protobuf rpc: CountRelated
      */

@@ -890,6 +890,7 @@ export interface Query {
      * A JSON object with a condition for each field, such as {"status":"todo","rank":{"gte":2}}. Empty: all rows.
      * `$or` is an array of such objects, of which one must match. `$author` is a key in hex, or {"in":[…]}: that of the device that
      * has inserted the row, or under the rule `author` the id of its person.
+     * Here, in `order_by` and in `defaults`, `$instant:NAME` is the field NAME with each ISO time in UTC, as in 2030-01-08T08:15:00.5.
      *
      * @generated from protobuf field: string where = 2
      */
@@ -1179,6 +1180,13 @@ export interface Change {
      * @generated from protobuf field: optional string defaults = 11
      */
     defaults?: string;
+    /**
+     * For an insert or an upsert: moves that row here, with its values, sets, files and time of creation, and deletes it there. An
+     * insert fails with already-exists if this row is deleted or has other contents. An upsert replaces them.
+     *
+     * @generated from protobuf field: lattice.rows.v1.Reference moved_from = 12
+     */
+    movedFrom?: Reference;
 }
 /**
  * @generated from protobuf enum lattice.rows.v1.Change.Kind
@@ -1814,6 +1822,19 @@ export interface TotalsRequest {
      * @generated from protobuf field: repeated lattice.rows.v1.Relation relations = 6
      */
     relations: Relation[];
+    /**
+     * A JSON object that says for each field which values certainly pass the caller's schema, such as {"title":{"texts":{"min":1}}}.
+     * A row with any other value is in no total. It comes in `unchecked`, and the caller decides whether it counts.
+     *
+     * @generated from protobuf field: optional string accepted = 7
+     */
+    accepted?: string;
+    /**
+     * The stream ends after its first step, and ignores `by` and `sum`. It then reads only the rows that it must.
+     *
+     * @generated from protobuf field: optional bool is_count = 8
+     */
+    isCount?: boolean;
 }
 /**
  * The first step has all groups, and each later one those that have changed. Each write is whole in a step.
@@ -1843,6 +1864,13 @@ export interface TotalsEvent {
      * @generated from protobuf field: bool is_gap = 4
      */
     isGap: boolean;
+    /**
+     * Only with `accepted`: a JSON array with [id, values, fields] for each row that the caller must check, and [id] for one that no
+     * longer needs that. `values` is an object with what the row has in `by`, in `sum`, and in the `fields` to check.
+     *
+     * @generated from protobuf field: optional string unchecked = 5
+     */
+    unchecked?: string;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.Total
@@ -5670,7 +5698,8 @@ class Change$Type extends MessageType<Change> {
             { no: 8, name: "references", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Reference },
             { no: 9, name: "seen", kind: "message", T: () => Seen },
             { no: 10, name: "expected", kind: "message", T: () => Expected },
-            { no: 11, name: "defaults", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "object" } }
+            { no: 11, name: "defaults", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "object" } },
+            { no: 12, name: "moved_from", kind: "message", T: () => Reference }
         ]);
     }
     create(value?: PartialMessage<Change>): Change {
@@ -5725,6 +5754,9 @@ class Change$Type extends MessageType<Change> {
                 case /* optional string defaults */ 11:
                     message.defaults = reader.string();
                     break;
+                case /* lattice.rows.v1.Reference moved_from */ 12:
+                    message.movedFrom = Reference.internalBinaryRead(reader, reader.uint32(), options, message.movedFrom);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -5770,6 +5802,9 @@ class Change$Type extends MessageType<Change> {
         /* optional string defaults = 11; */
         if (message.defaults !== undefined)
             writer.tag(11, WireType.LengthDelimited).string(message.defaults);
+        /* lattice.rows.v1.Reference moved_from = 12; */
+        if (message.movedFrom)
+            Reference.internalBinaryWrite(message.movedFrom, writer.tag(12, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -7595,7 +7630,9 @@ class TotalsRequest$Type extends MessageType<TotalsRequest> {
             { no: 3, name: "defaults", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "object" } },
             { no: 4, name: "by", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 5, name: "sum", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 6, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation, options: { "lattice.options.v1.named": true } }
+            { no: 6, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation, options: { "lattice.options.v1.named": true } },
+            { no: 7, name: "accepted", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "object" } },
+            { no: 8, name: "is_count", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<TotalsRequest>): TotalsRequest {
@@ -7633,6 +7670,12 @@ class TotalsRequest$Type extends MessageType<TotalsRequest> {
                 case /* repeated lattice.rows.v1.Relation relations */ 6:
                     message.relations.push(Relation.internalBinaryRead(reader, reader.uint32(), options));
                     break;
+                case /* optional string accepted */ 7:
+                    message.accepted = reader.string();
+                    break;
+                case /* optional bool is_count */ 8:
+                    message.isCount = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -7663,6 +7706,12 @@ class TotalsRequest$Type extends MessageType<TotalsRequest> {
         /* repeated lattice.rows.v1.Relation relations = 6; */
         for (let i = 0; i < message.relations.length; i++)
             Relation.internalBinaryWrite(message.relations[i], writer.tag(6, WireType.LengthDelimited).fork(), options).join();
+        /* optional string accepted = 7; */
+        if (message.accepted !== undefined)
+            writer.tag(7, WireType.LengthDelimited).string(message.accepted);
+        /* optional bool is_count = 8; */
+        if (message.isCount !== undefined)
+            writer.tag(8, WireType.Varint).bool(message.isCount);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -7680,7 +7729,8 @@ class TotalsEvent$Type extends MessageType<TotalsEvent> {
             { no: 1, name: "is_first", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
             { no: 2, name: "totals", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Total },
             { no: 3, name: "more", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 4, name: "is_gap", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 4, name: "is_gap", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "unchecked", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "value" } }
         ]);
     }
     create(value?: PartialMessage<TotalsEvent>): TotalsEvent {
@@ -7710,6 +7760,9 @@ class TotalsEvent$Type extends MessageType<TotalsEvent> {
                 case /* bool is_gap */ 4:
                     message.isGap = reader.bool();
                     break;
+                case /* optional string unchecked */ 5:
+                    message.unchecked = reader.string();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -7734,6 +7787,9 @@ class TotalsEvent$Type extends MessageType<TotalsEvent> {
         /* bool is_gap = 4; */
         if (message.isGap !== false)
             writer.tag(4, WireType.Varint).bool(message.isGap);
+        /* optional string unchecked = 5; */
+        if (message.unchecked !== undefined)
+            writer.tag(5, WireType.LengthDelimited).string(message.unchecked);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
