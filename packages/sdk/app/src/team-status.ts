@@ -85,6 +85,6 @@ function invalidRowsReason({ name: table, origin, problemById }: InvalidTable): 
   const [example] = problemById.values();
   // The data of this problem is public, and has the ids as one text, one on each line.
   const ids = [...problemById.keys()].slice(0, INVALID_ID_COUNT_MAX).join("\n");
-  const text = `${counted(count, `row of "${table}" is`, `rows of "${table}" are`)} left out (for example, ${example}). A newer version of this app may have written that: reload or update it. If that does not help, as after an erasure, set the fields or delete each row by its id`;
+  const text = `${counted(count, `row of "${table}" is`, `rows of "${table}" are`)} left out (for example, ${example}). A newer version of this app may have written that: reload or update it. If that does not help, as after an erasure or with a new required field, set the fields or delete each row by its id`;
   return coded("invalid-rows", { count, table, ids, ...origin }, text);
 }

@@ -1,6 +1,7 @@
 /**
  * Checks the query that an app passes to a table, and turns it into a *selection*: its conditions, order and limit, as
  * nodes take them. Nodes know a field only by its *stored* name, which stays the same if the app renames the field.
+ * For a field of times, a selection names its *instant field*, which has each time in one form.
  *
  * The checks are strict because all live queries of a team share one stream. A query that the node refused
  * would stop all others. So a bad query must throw here, at the call that has made it.
@@ -11,12 +12,16 @@ import {
   alternativesIn,
   CHOICE_COUNT_MAX,
   CONDITION_COUNT_MAX,
+  fieldOfInstant,
+  instantField,
+  instantOf,
   isAuthor,
   markLanguage,
   ORDER_COUNT_MAX,
   orderTermOf,
   withAuthors,
   type Condition,
+  type Json,
   type Where,
 } from "@lattice/rows/client";
 import type { SortKey } from "./sort-key.ts";
@@ -45,6 +50,7 @@ const isString = (value: unknown): boolean => typeof value === "string";
 export const isBound = (value: unknown): boolean => isString(value) || Number.isFinite(value);
 export const isScalar = (value: unknown): boolean =>
   isBound(value) || typeof value === "boolean" || value === null;
+const TEXT_OPERATORS = ["contains", "search", "words"];
 /**
  * The operators of conditions, each with the test of its operand. `contains` finds a part of a text, `search` also
  * ignores accents, and `words` searches for each word.
@@ -53,7 +59,7 @@ const OPERATORS = new Map<string, (operand: unknown) => boolean>([
   ["in", (operand) => Array.isArray(operand) && operand.every(isScalar)],
   ["not", isScalar],
   ["has", isScalar],
-  ...["contains", "search", "words"].map((name) => [name, isString] as const),
+  ...TEXT_OPERATORS.map((name) => [name, isString] as const),
   ...["gt", "gte", "lt", "lte"].map((name) => [name, isBound] as const),
 ]);
 
@@ -87,9 +93,12 @@ function fieldOfOrderTerm(term: string): string {
   return orderTermOf(term).field;
 }
 
-/** Replaces the name in a term by the stored one, and keeps the `-` and the language. */
+/** Replaces the name in a term by the stored one, and keeps the `-`. It keeps the language too, except for times. */
 function storedOrderTerm(schema: TableSchema, term: string): string {
-  return term.replace(fieldOfOrderTerm(term), (name) => schema.storedField(name));
+  const { field, isReversed } = orderTermOf(term);
+  const stored = schema.storedField(field);
+  if (schema.isTime(field)) return (isReversed ? "-" : "") + instantField(stored);
+  return term.replace(field, () => stored);
 }
 
 export function sortsByLanguage({ orderBy }: Selection): boolean {
@@ -113,7 +122,11 @@ export function requestFieldsOf(
   { where, orderBy }: Selection,
 ): { table: string; where: string; defaults: string } {
   const names = [...allConditions(where).map(([name]) => name), ...orderBy.map(fieldOfOrderTerm)];
-  const defaults = [...schema.defaults].filter(([name]) => names.includes(name));
+  const defaults = names.map((name) => {
+    const timeField = fieldOfInstant(name);
+    const value = schema.defaults.get(timeField ?? name);
+    return [name, timeField === undefined ? value : instantOf(value)];
+  });
   return {
     table: schema.storedName,
     where: JSON.stringify(where),
@@ -123,13 +136,29 @@ export function requestFieldsOf(
 
 function whereOf(schema: TableSchema, where: object): Where {
   for (const [name, condition] of Object.entries(where)) checkNamesRows(schema, name, condition);
-  const conditions = definedEntriesOf(where).map(([name, condition]) => {
-    if (name === "$or") return [name, alternativesOf(schema, condition)];
-    if (name === "$author") return [name, authorConditionOf(schema, condition)];
+  const conditions = definedEntriesOf(where).flatMap(([name, condition]): [string, unknown][] => {
+    if (name === "$or") return [[name, alternativesOf(schema, condition)]];
+    if (name === "$author") return [[name, authorConditionOf(schema, condition)]];
     checkComparable(schema, name, ["value", "set"]);
-    return [schema.storedField(name), conditionOf(schema, name, condition)];
+    const stored = schema.storedField(name);
+    const checked = conditionOf(schema, name, condition);
+    return schema.isTime(name) ? timeConditionsOf(stored, checked) : [[stored, checked]];
   });
   return Object.fromEntries(conditions) as Where;
+}
+
+/** A search in a time still looks at the stored text. All other conditions compare instants. */
+function timeConditionsOf(field: string, condition: Condition): [name: string, condition: unknown][] {
+  if (typeof condition !== "object" || condition === null)
+    return [[instantField(field), instantOf(condition)]];
+  const ofText: Record<string, Json> = {};
+  const ofInstant: Record<string, Json> = {};
+  for (const [operator, operand] of Object.entries(condition as Record<string, Json>)) {
+    if (TEXT_OPERATORS.includes(operator)) ofText[operator] = operand;
+    else ofInstant[operator] = instantOf(operand);
+  }
+  const both = Object.entries({ [field]: ofText, [instantField(field)]: ofInstant });
+  return both.filter(([, operators]) => Object.keys(operators).length > 0);
 }
 
 /**

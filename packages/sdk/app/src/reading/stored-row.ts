@@ -6,7 +6,14 @@
  * once, for all queries. Conditions and orders read it through `read` and `readToSort`, so that the app
  * selects and sorts rows by the node's rules.
  */
-import { authorOf, type FieldReader, type Json, type rowsV1 } from "@lattice/rows/client";
+import {
+  authorOf,
+  fieldOfInstant,
+  instantOf,
+  type FieldReader,
+  type Json,
+  type rowsV1,
+} from "@lattice/rows/client";
 import type { TableSchema } from "../schema/table-schema.ts";
 
 /**
@@ -35,8 +42,8 @@ export class StoredRow {
    */
   readonly values: Record<string, unknown> | string;
   /**
-   * Returns a field by its stored name, or its default. It also knows `id`, `$author`, `$created` and
-   * `$updated`.
+   * Returns a field by its stored name, or its default. It also knows `id`, `$author`, `$created`,
+   * `$updated`, and the instant fields, by which queries compare times.
    */
   readonly read: FieldReader;
   /**
@@ -54,12 +61,20 @@ export class StoredRow {
     const fields = JSON.parse(message.fields || "{}") as Record<string, Json>;
     this.message = message;
     this.fields = fields;
+    /** Sorting asks for an instant many times. */
+    let instants: Map<string, Json | undefined> | undefined;
     this.read = (name) => {
       if (name === "id") return message.id;
       // This needs the table and the id, because under the write rule `author` the id of a row names its author.
       if (name === "$author") return authorOf({ table: schema.storedName, id: message.id }, message.author);
       if (name === "$created") return message.createdMs;
       if (name === "$updated") return message.updatedMs;
+      const timeField = fieldOfInstant(name);
+      if (timeField !== undefined) {
+        instants ??= new Map();
+        if (!instants.has(name)) instants.set(name, instantOf(this.read(timeField)));
+        return instants.get(name);
+      }
       // `??` would not do: a stored null is a value, and must not become the default.
       return Object.hasOwn(fields, name) ? fields[name] : schema.defaultOf(name);
     };

@@ -28,7 +28,7 @@ export interface TableDefinition<Own extends Fields = Fields> {
 export interface TableOptions {
   /**
    * Who may write a row: all `writers`, its `author` and admins, or only `admins`. All nodes enforce the rule.
-   * It is part of the name under which nodes store the table, so changing the rule starts an empty table.
+   * It is part of the name under which nodes store the table, so after a change an admin must call `team.moveOldRows`.
    * The default is `writers`. A circle's table has no default, and there admins cannot change an author's values.
    */
   readonly write?: WriteRule | "writers" | undefined;

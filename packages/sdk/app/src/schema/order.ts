@@ -10,6 +10,7 @@
  * digit.
  */
 import { LatticeError } from "@lattice/model";
+import { RANK } from "@lattice/rows/client";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 
 /** The result of {@link order}. In a row, the field is a text to sort by. A new row may leave it out. */
@@ -17,8 +18,6 @@ export interface OrderField extends StandardSchemaV1<string | undefined, string>
   readonly "~lattice": "order";
 }
 
-/** A rank never ends in a zero. Otherwise "1" and "10" would be the same fraction, with no room between them. */
-const RANK = /^[\da-z]*[1-9a-z]$/;
 const RADIX = 36;
 const DIGIT_CHARS = 9;
 /** The number of values of one digit. It is below 2 ** 53, so the arithmetic is exact. */

@@ -172,7 +172,7 @@ type Bound<Value> = Value extends string ? string : Value extends number ? numbe
 
 /**
  * The conditions on one field. All that are given must hold. Texts compare by UTF-16 code units, so `Z` comes before
- * `a`.
+ * `a`. Fields that the schema declares as times compare by their instants.
  */
 export interface Operators<Value> {
   /** The field equals one of these values. */

@@ -36,9 +36,10 @@ export function storedAs<Inner extends Field | TableDefinition>(name: string, in
     );
 
   // Lattice's own definitions are plain objects, and are copied whole. A library's schema is reduced to the part that
-  // validates, so it has no methods that would return a schema without the stored name.
+  // validates, so it has no methods that would return a schema without the stored name. Counts read the
+  // definition of the original.
   const isFromLattice = "~lattice" in inner;
-  const kept: object = isFromLattice ? inner : { "~standard": inner["~standard"] };
+  const kept: object = isFromLattice ? inner : { "~standard": inner["~standard"], "~original": inner };
   // A ref has one such method too, `optional()`, which this removes.
   return { ...kept, optional: undefined, "~stored": name } as unknown as Stored<Inner>;
 }

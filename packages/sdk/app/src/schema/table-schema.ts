@@ -18,6 +18,7 @@ import {
 } from "@lattice/rows/client";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Field, RefField, SetField, TableDefinition } from "./fields.ts";
+import { holdsTimes } from "./holds-times.ts";
 import { MISSING_RANK } from "./order.ts";
 import { nameInData } from "./stored-as.ts";
 import { isPlainObject, isSchema, validate, validateToStore, type Verdict } from "./validate.ts";
@@ -69,6 +70,7 @@ export class TableSchema {
   readonly #unusedDefaults = new Set<string>();
   readonly #storedNameByName = new Map<string, string>();
   readonly #nameByStoredName = new Map<string, string>();
+  readonly #isTimeByName = new Map<string, boolean>();
 
   /** Set for a circle's table, whose `storedName` changes with its fields. */
   declare lastingName?: string;
@@ -131,6 +133,14 @@ export class TableSchema {
     throw invalid(`${this.name} has no field "${name}"${hint}`);
   }
 
+  /** Whether the table has such a field, and its schema declares times. Queries compare those by their instants. */
+  isTime(name: string): boolean {
+    const field = this.fields.get(name);
+    if (field === undefined || !("schema" in field)) return false;
+    if (!this.#isTimeByName.has(name)) this.#isTimeByName.set(name, holdsTimes(field.schema));
+    return this.#isTimeByName.get(name)!;
+  }
+
   /** Like `field`, for one that the node must compare, group by or add up. */
   queriedField(name: string): FieldSchema {
     return this.field(name);
@@ -145,12 +155,19 @@ export class TableSchema {
     const values: Record<string, unknown> = {};
     for (const [name, field] of this.fields) {
       if (field.kind !== "value" && field.kind !== "set") continue;
-      const value = readStored(this.storedField(name));
-      const verdict = field.kind === "set" ? validateSet(field.schema, value) : validate(field.schema, value);
+      const verdict = validateField(field, readStored(this.storedField(name)));
       if (verdict.problem !== undefined) return `${name}: ${verdict.problem}`;
       if (verdict.value !== undefined) values[name] = deepFreeze(verdict.value);
     }
     return values;
+  }
+
+  /** Like `read`, for one value or set by its stored name. Undefined if it passes. */
+  problemWith(stored: string, value: Json | undefined): string | undefined {
+    const name = this.fieldCalled(stored)!;
+    const field = this.fields.get(name) as FieldSchema & Validated;
+    const { problem } = validateField(field, value === undefined ? this.defaults.get(stored) : value);
+    return problem === undefined ? undefined : `${name}: ${problem}`;
   }
 
   #addField(name: string, definition: Field, scope: Scope): void {
@@ -219,6 +236,10 @@ function deepFreeze(value: unknown): unknown {
   Object.freeze(value);
   for (const part of Object.values(value)) deepFreeze(part);
   return value;
+}
+
+function validateField({ kind, schema }: FieldSchema & Validated, value: Json | undefined): Verdict {
+  return kind === "set" ? validateSet(schema, value) : validate(schema, value);
 }
 
 /** A row that lacks the set has an empty one. */

@@ -129,12 +129,16 @@ export class LiveQueries {
 
     // The node sends a deleted row without tips.
     const isDeleted = message.tips.length === 0;
-    if (!isDeleted) {
-      this.invalid.problems.set(stored.id, stored.values);
-      // This makes the follower track the row, so that it leaves the list when it is repaired or deleted.
-      this.invalid.noteStep(this.#services.follower);
-    }
+    if (!isDeleted) this.noteInvalid(new Map([[stored.id, stored.values]]));
     return undefined;
+  }
+
+  /** Adds invalid rows that no query has met, such as those that a count has left out. The keys are their ids. */
+  noteInvalid(problems: ReadonlyMap<string, string>): void {
+    if (problems.size === 0) return;
+    for (const [id, problem] of problems) this.invalid.problems.set(id, problem);
+    // This makes the follower track the rows, so that each leaves the list when it is repaired or deleted.
+    this.invalid.noteStep(this.#services.follower);
   }
 
   /** Shows an own change in all queries, until the returned function is called. */

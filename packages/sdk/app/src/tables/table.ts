@@ -7,13 +7,12 @@
  * for the app's earlier writes, and for the node's first sync.
  */
 import { checkCalls, LatticeError, type CallRules } from "@lattice/model";
-import { authorIn, authorsId, newRowId, rowsV1, type RowsClient } from "@lattice/rows/client";
-import type { Methods } from "@lattice/store";
+import { authorIn, authorsId, newRowId, rowsV1 } from "@lattice/rows/client";
 import type { Live } from "@lattice/store/live";
 import type { DeletedRows } from "../deleting/deleted-rows.ts";
 import type { DeletedRow } from "../deleting/deleted-types.ts";
 import type { Changes, ChangesOptions, LiveUnread } from "../news/news-types.ts";
-import { requestFieldsOf, selectionOf, withDevices, type Selection } from "../reading/selection.ts";
+import { selectionOf, type Selection } from "../reading/selection.ts";
 import type { Fields } from "../schema/fields.ts";
 import type {
   GroupName,
@@ -31,10 +30,9 @@ import { invalid, type FieldSchema, type TableSchema } from "../schema/table-sch
 import { isPlainObject } from "../schema/validate.ts";
 import { bareChange, withFields } from "../writing/changes.ts";
 import type { Writer } from "../writing/writer.ts";
-import type { LiveQueries } from "./live-queries.ts";
 import type { LiveRows } from "./live-rows.ts";
 import { TABLE_SOURCE, type TableSource } from "./table-source.ts";
-import { totalsOf, type TotalsParts } from "./totals.ts";
+import { countOf, totalsOf, type TotalsParts } from "./totals.ts";
 
 const Kind = rowsV1.Change_Kind;
 
@@ -104,7 +102,7 @@ export interface Table<Own extends Fields = Fields> {
   /** Follows one row. The value is undefined while there is no such row, or it fails the schema. */
   readonly row: (id: string) => LiveRows<Row<Own> | undefined>;
   /**
-   * A live count and sum, which loads no rows. It includes rows that fail the schema, and own writes once they are on
+   * A live count and sum, which loads no rows. It counts the rows that `list` gives, and own writes once they are on
    * disk. Equal calls give the same object while it is in use.
    *
    * @example
@@ -150,7 +148,7 @@ export interface Table<Own extends Fields = Fields> {
   readonly list: (query?: Query<Own>) => Promise<readonly Row<Own>[]>;
   /** Reads one row once. Rejects with `failed-precondition` if the row fails the schema. */
   readonly get: (id: string) => Promise<Row<Own> | undefined>;
-  /** Counts the matching rows once, as in `count({ done: true })`. Includes rows that fail the schema. */
+  /** Counts the matching rows once, as in `count({ done: true })`. Leaves out rows that fail the schema. */
   readonly count: (where?: Where<Own>) => Promise<number>;
 }
 
@@ -161,8 +159,6 @@ export type RowOf<
 > = Row<App["schema"]["tables"][Name]["fields"]>;
 
 export interface TableParts extends TotalsParts {
-  readonly client: Pick<Methods<RowsClient>, "countRelated" | "followTotals">;
-  readonly queries: LiveQueries;
   readonly writer: Writer;
   readonly whenReadable: () => Promise<void>;
   readonly deleted: DeletedRows;
@@ -265,16 +261,14 @@ async function countRows(
   where: Where<Fields> | undefined,
   parts: TableParts,
 ): Promise<number> {
-  const { client, people, relations } = parts;
   // All other reads take `{ where }`, so this mistake is likely.
   if (Object.hasOwn(where ?? {}, "where") && !schema.fields.has("where"))
     throw invalid(
       `${schema.name}.count takes only the conditions: write count({ … }), not count({ where: { … } })`,
     );
   const selection = selectionOf(schema, { where });
-  const request = requestFieldsOf(schema, withDevices(selection, people));
   await parts.whenReadable();
-  return (await client.countRelated({ ...request, relations })).count;
+  return await countOf(schema, selection, parts);
 }
 
 function selectionById(id: string): Selection {

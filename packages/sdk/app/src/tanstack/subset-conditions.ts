@@ -17,6 +17,8 @@ type Predicate = LoadSubsetOptions["where"];
 
 /** The conditions inside `$or` may use half of what a query may have, which leaves room for those outside. */
 const OR_CONDITION_COUNT_MAX = CONDITION_COUNT_MAX / 2;
+const RANGE_OPERATORS = ["gt", "gte", "lt", "lte"];
+const DAY_MS = 24 * 60 * 60_000;
 
 export function subsetConditions(table: Table, predicate: Predicate): Conditions {
   if (predicate?.type !== "func") return {};
@@ -29,9 +31,11 @@ export function subsetConditions(table: Table, predicate: Predicate): Conditions
   if (left?.type !== "ref" || left.path.length !== 1 || right?.type !== "val") return {};
   const field = left.path[0]!;
   // Sets, files, rich texts and the sealed fields of a circle cannot be compared with a constant.
-  const isSealed = sourceOfTable(table)?.schema.sealedFields?.has(field) ?? false;
+  const schema = sourceOfTable(table)?.schema;
+  const isSealed = schema?.sealedFields?.has(field) ?? false;
   const isComparable = (table.fields[field] === "value" && !isSealed) || BUILT_IN_FIELDS.includes(field);
-  const condition = conditionOf(name, right.value);
+  const isTimeRange = RANGE_OPERATORS.includes(name) && schema?.isTime(field) === true;
+  const condition = conditionOf(name, isTimeRange ? widenedTime(name, right.value) : right.value);
   return isComparable && condition !== undefined ? { [field]: condition } : {};
 }
 
@@ -56,10 +60,20 @@ function anyOf(parts: readonly Conditions[]): Conditions {
   return selectsAllRows || isTooLarge ? {} : { $or: alternatives };
 }
 
+/**
+ * TanStack DB compares times as texts, and a query by their instants. An offset is less than a day, so a bound that
+ * lies a whole day further out loses no row. Undefined if the bound does not start with a date.
+ */
+function widenedTime(operator: string, bound: unknown): string | undefined {
+  const dayMs = Date.parse(/^\d{4}-\d\d-\d\d/.exec(String(bound))?.[0] ?? "");
+  const widened = new Date(dayMs + (operator.startsWith("g") ? -DAY_MS : 2 * DAY_MS));
+  // `toJSON` gives null for an invalid date.
+  return /^\d{4}-\d\d-\d\d/.exec(widened.toJSON())?.[0];
+}
+
 /** Undefined if a query has no such operator, or would refuse the value. */
 function conditionOf(operator: string, value: unknown): object | undefined {
-  if (["gt", "gte", "lt", "lte"].includes(operator))
-    return isBound(value) ? { [operator]: value } : undefined;
+  if (RANGE_OPERATORS.includes(operator)) return isBound(value) ? { [operator]: value } : undefined;
   // Equality becomes `in`, so that each condition is an object of operators, which `allOf` can merge with others.
   if (operator === "eq") return oneOf([value]);
   return operator === "in" ? oneOf(value) : undefined;
