@@ -100,6 +100,7 @@ export interface ProblemData {
   removed: Nothing;
   /** `ids` has the first 200, one on each line. */
   "invalid-rows": { count: number; table: string; ids: string };
+  "old-rows": { count: number; table: string };
   "deletes-unconfirmed": { members: string };
   orphans: { count: number };
   /** `circle` is the name, or the names of the other people. */

@@ -85,6 +85,7 @@ export const TEAM_RULES: CallRules<Team, "transaction"> = {
     undo: [],
     redo: [],
     emptyTrash: [{ force, signal }],
+    moveOldRows: [{ force, signal }],
     upload: ["the content: any?", { name: text, onProgress, signal }],
     notify: ["the people: any?", { title: "string", body: text, url: text, tag: text }],
     invite: [

@@ -79,6 +79,10 @@ export function teamOf(
       const { emptyTrash } = await import("./deleting/empty-trash.ts");
       return await emptyTrash(parts, options);
     },
+    async moveOldRows(options) {
+      const { moveOldRows } = await import("./tables/move-old-rows.ts");
+      return await moveOldRows(parts, options);
+    },
     async upload(content, { name = fileNameOf(content), ...options } = {}) {
       const uploaded = await tablesStore.uploadFile(content, options);
       return storedFileOf({ ...uploaded, name, type: content.type }, parts.download);
@@ -141,8 +145,11 @@ export function teamOf(
       return await openTeam(copied, { ...teamOptions, signal: undefined });
     },
 
-    // Saving and syncing. The status warns of orphans, so it watches them too.
-    status: live([status, localChanges, { watch: deleted.orphans.subscribe }], () => parts.teamStatus),
+    // Saving and syncing. The status warns of orphans and old rows, so it watches them too.
+    status: live(
+      [status, localChanges, { watch: deleted.orphans.subscribe }, parts.oldTables],
+      () => parts.teamStatus,
+    ),
     end: live([members, status, localChanges], () => parts.end),
     flush: () => parts.flush(),
     async confirmed(options) {

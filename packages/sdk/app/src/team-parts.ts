@@ -32,6 +32,7 @@ import { keyOf, savedSlice, type SavedPreview } from "./preview/saved-preview.ts
 import type { RowSlice, SavedSlice } from "./reading/row-slice.ts";
 import { Watched } from "./reading/watched.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
+import { OldTables } from "./tables/old-tables.ts";
 import { TableGroup, type GroupOptions, type GroupServices } from "./tables/table-group.ts";
 import { teamEndOf, teamStatusOf, UNKNOWN_STATUS } from "./team-status.ts";
 import type { TeamEnd, TeamStatus } from "./team.ts";
@@ -109,8 +110,8 @@ export async function whileEnding<Result>(
  * `flush`.
  */
 export async function settleReads(team: Pick<TeamParts, "store">): Promise<void> {
-  for (const { store, groups } of openTeams)
-    if (store === team.store) await Promise.all(Array.from(groups, ({ reads }) => reads.settled()));
+  for (const { store, groups, oldTables } of openTeams)
+    if (store === team.store) await Promise.all([...groups, oldTables].map(({ reads }) => reads.settled()));
 }
 
 export class TeamParts implements TeamStores {
@@ -149,6 +150,8 @@ export class TeamParts implements TeamStores {
   readonly tables: TableGroup;
   /** The group `tables`, and those of the circles that the app has used. */
   readonly groups = new Set<TableGroup>();
+  /** The rows of all groups that were written under other write rules. */
+  readonly oldTables: OldTables;
   /** Set for an app with circles. */
   extension: TeamExtension | undefined;
   readonly download: Download;
@@ -235,6 +238,7 @@ export class TeamParts implements TeamStores {
 
     const { writer, texts, download } = this;
     this.#services = { people, holders, writer, texts, download, listeners };
+    this.oldTables = new OldTables(client, closed, () => listeners.notify());
     this.tables = this.addGroup({
       schemas,
       client,
@@ -253,6 +257,7 @@ export class TeamParts implements TeamStores {
   addGroup(options: GroupOptions): TableGroup {
     const group = new TableGroup(options, this.#services);
     this.groups.add(group);
+    this.oldTables.add(options);
     for (const table of group.queries.keys()) this.#groupByTable.set(table, group);
     return group;
   }
@@ -270,7 +275,7 @@ export class TeamParts implements TeamStores {
           problemById: invalid.problems,
         })),
       ),
-      otherProblems: [...orphans, ...(this.extension?.problems() ?? [])],
+      otherProblems: [...orphans, ...this.oldTables.problems, ...(this.extension?.problems() ?? [])],
     });
   }
 
@@ -333,6 +338,7 @@ export class TeamParts implements TeamStores {
       if (LatticeError.from(error).details["cause"] === "partial") throw error;
     });
     await Promise.all([this.writer.flush(), synced]);
+    await this.oldTables.whenChecked();
   };
 
   /** Resolves when live queries show all that the node has now. */

@@ -209,6 +209,14 @@ export interface Team<Schema extends AppSchema = AppSchema>
    */
   readonly emptyTrash: StoreHandle<RowsClient>["erase"];
   /**
+   * For admins: moves the rows that were written under another write rule into the app's tables, and resolves to their
+   * number. If a row would replace another, it stays, and the call rejects after moving the rest. `force` replaces it.
+   */
+  readonly moveOldRows: (options?: {
+    readonly force?: boolean | undefined;
+    readonly signal?: AbortSignal | undefined;
+  }) => Promise<number>;
+  /**
    * Stores content on this device, and returns the value for a field of the kind `file()`. The name defaults to that of
    * a `File`. Content that no row gets is freed later.
    */

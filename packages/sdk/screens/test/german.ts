@@ -388,6 +388,8 @@ export const german = {
   "clock-wrong": "Die Uhr dieses Geräts geht falsch.",
   orphans: "Manche Einträge gehören zu etwas Gelöschtem.",
   "invalid-rows": OUTDATED,
+  "old-rows":
+    "Manche Einträge aus einer anderen Version der App fehlen. Lade sie neu, oder sag es einem Admin.",
   "update-needed": OUTDATED,
   "invite-used": DEAD_LINK,
   "invite-expired": DEAD_LINK,

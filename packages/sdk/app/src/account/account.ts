@@ -37,6 +37,7 @@ export type PrivateTables<Schema extends AppSchema = AppSchema> = Pick<
   | "transaction"
   | "undo"
   | "orphans"
+  | "moveOldRows"
   | "redo"
   | "history"
   | "undoScope"

@@ -94,10 +94,9 @@ it("change-the-schema: each new version reads the rows of the old one", async ()
   };
   expect(await (await update("points")).tables["cards"]!.list()).toMatchObject([{ points: 0 }]);
   expect(await (await update("dueDate")).tables["tasks"]!.list()).toMatchObject([{ dueDate: "2030-01-31" }]);
-  const team = await update("oldPosts:");
-  await page.run("transaction", { team, ...team.tables });
+  const team = await update("posts:");
+  await page.run("moveOldRows", { team });
   expect(await team.tables["posts"]!.list()).toMatchObject([{ text: "Hello", $author: { name: "ben" } }]);
-  expect(await team.tables["oldPosts"]!.count()).toBe(0);
 });
 
 it("queries: TanStack DB joins comments to their cards", async () => {

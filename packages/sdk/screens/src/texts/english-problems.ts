@@ -141,6 +141,7 @@ export const englishProblems = table({
   "clock-wrong": "The clock of this device is wrong.",
   orphans: "Some entries belong to something that was deleted, or to each other.",
   "invalid-rows": OUTDATED,
+  "old-rows": "Some entries from another version of this app do not show. Reload it, or tell an admin.",
   "update-needed": OUTDATED,
   "invite-used": DEAD_LINK,
   "invite-expired": DEAD_LINK,
