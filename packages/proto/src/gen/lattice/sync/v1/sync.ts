@@ -157,6 +157,12 @@ export interface Frame {
          */
         quota: Quota;
     } | {
+        oneofKind: "asksBack";
+        /**
+         * @generated from protobuf field: lattice.sync.v1.AsksBack asks_back = 25
+         */
+        asksBack: AsksBack;
+    } | {
         oneofKind: undefined;
     };
 }
@@ -258,6 +264,12 @@ export interface Hello {
      * @generated from protobuf field: optional bool handover = 16
      */
     handover?: boolean;
+    /**
+     * The session is of a root store, and the sender exchanges AsksBack.
+     *
+     * @generated from protobuf field: optional bool asks_back = 17
+     */
+    asksBack?: boolean;
 }
 /**
  * One step of a handover. With only the store, it asks where to begin. Each request gets a HandoverReply.
@@ -351,6 +363,29 @@ export interface Quota {
      * @generated from protobuf field: optional bool has_removal = 6
      */
     hasRemoval?: boolean;
+}
+/**
+ * Tells an admin that the sender has refused the join of a former member, who needs a readmission.
+ *
+ * @generated from protobuf message lattice.sync.v1.AsksBack
+ */
+export interface AsksBack {
+    /**
+     * The former key that a readmission would name.
+     *
+     * @generated from protobuf field: bytes member = 1
+     */
+    member: Uint8Array;
+    /**
+     * How many grants that key had then. A further one has answered the request.
+     *
+     * @generated from protobuf field: uint32 grant_count = 2
+     */
+    grantCount: number;
+    /**
+     * @generated from protobuf field: uint32 age_ms = 3
+     */
+    ageMs: number;
 }
 /**
  * Asks for one part of the snapshot of the checkpoint in the other side's hello.
@@ -1381,7 +1416,8 @@ class Frame$Type extends MessageType<Frame> {
             { no: 21, name: "presence", kind: "message", oneof: "frame", T: () => Presence },
             { no: 22, name: "snapshot_request", kind: "message", oneof: "frame", T: () => SnapshotRequest },
             { no: 23, name: "snapshot_part", kind: "message", oneof: "frame", T: () => SnapshotPart },
-            { no: 24, name: "quota", kind: "message", oneof: "frame", T: () => Quota }
+            { no: 24, name: "quota", kind: "message", oneof: "frame", T: () => Quota },
+            { no: 25, name: "asks_back", kind: "message", oneof: "frame", T: () => AsksBack }
         ]);
     }
     create(value?: PartialMessage<Frame>): Frame {
@@ -1534,6 +1570,12 @@ class Frame$Type extends MessageType<Frame> {
                         quota: Quota.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).quota)
                     };
                     break;
+                case /* lattice.sync.v1.AsksBack asks_back */ 25:
+                    message.frame = {
+                        oneofKind: "asksBack",
+                        asksBack: AsksBack.internalBinaryRead(reader, reader.uint32(), options, (message.frame as any).asksBack)
+                    };
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1615,6 +1657,9 @@ class Frame$Type extends MessageType<Frame> {
         /* lattice.sync.v1.Quota quota = 24; */
         if (message.frame.oneofKind === "quota")
             Quota.internalBinaryWrite(message.frame.quota, writer.tag(24, WireType.LengthDelimited).fork(), options).join();
+        /* lattice.sync.v1.AsksBack asks_back = 25; */
+        if (message.frame.oneofKind === "asksBack")
+            AsksBack.internalBinaryWrite(message.frame.asksBack, writer.tag(25, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1644,7 +1689,8 @@ class Hello$Type extends MessageType<Hello> {
             { no: 13, name: "presence", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 14, name: "checkpoint", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
             { no: 15, name: "quota", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 16, name: "handover", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 16, name: "handover", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 17, name: "asks_back", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Hello>): Hello {
@@ -1712,6 +1758,9 @@ class Hello$Type extends MessageType<Hello> {
                 case /* optional bool handover */ 16:
                     message.handover = reader.bool();
                     break;
+                case /* optional bool asks_back */ 17:
+                    message.asksBack = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1772,6 +1821,9 @@ class Hello$Type extends MessageType<Hello> {
         /* optional bool handover = 16; */
         if (message.handover !== undefined)
             writer.tag(16, WireType.Varint).bool(message.handover);
+        /* optional bool asks_back = 17; */
+        if (message.asksBack !== undefined)
+            writer.tag(17, WireType.Varint).bool(message.asksBack);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -1997,6 +2049,69 @@ class Quota$Type extends MessageType<Quota> {
  * @generated MessageType for protobuf message lattice.sync.v1.Quota
  */
 export const Quota = /* @__PURE__ */ new Quota$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class AsksBack$Type extends MessageType<AsksBack> {
+    constructor() {
+        super("lattice.sync.v1.AsksBack", [
+            { no: 1, name: "member", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 2, name: "grant_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 3, name: "age_ms", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+        ]);
+    }
+    create(value?: PartialMessage<AsksBack>): AsksBack {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.member = new Uint8Array(0);
+        message.grantCount = 0;
+        message.ageMs = 0;
+        if (value !== undefined)
+            reflectionMergePartial<AsksBack>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: AsksBack): AsksBack {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes member */ 1:
+                    message.member = reader.bytes();
+                    break;
+                case /* uint32 grant_count */ 2:
+                    message.grantCount = reader.uint32();
+                    break;
+                case /* uint32 age_ms */ 3:
+                    message.ageMs = reader.uint32();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: AsksBack, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes member = 1; */
+        if (message.member.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.member);
+        /* uint32 grant_count = 2; */
+        if (message.grantCount !== 0)
+            writer.tag(2, WireType.Varint).uint32(message.grantCount);
+        /* uint32 age_ms = 3; */
+        if (message.ageMs !== 0)
+            writer.tag(3, WireType.Varint).uint32(message.ageMs);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.AsksBack
+ */
+export const AsksBack = /* @__PURE__ */ new AsksBack$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class SnapshotRequest$Type extends MessageType<SnapshotRequest> {
     constructor() {
