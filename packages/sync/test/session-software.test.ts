@@ -54,7 +54,9 @@ it("a newcomer of 0.5, whose join names no version, is told at its first sync to
   const genesisOnly = new SetSum();
   genesisOnly.add(sha256(Uint8Array.of(1)));
   const { heard, end } = await greet({ level: 4, software: "0.5.0", fingerprint: genesisOnly.encode() });
-  expect(heard.slice(1)).toMatchObject([{ refused: { message: expect.stringContaining("update it to 0.6") } }]);
+  expect(heard.slice(1)).toMatchObject([
+    { refused: { message: expect.stringContaining("update it to 0.6") } },
+  ]);
   expect(end).toMatchObject({ kind: "refused", code: OUTDATED });
 });
 
