@@ -1,7 +1,7 @@
 import { useLive, useTeam } from "@lattice/react";
 import { Link, usePath } from "@lattice/screens";
 import { app } from "./app.ts";
-import { AllUnread } from "./chats.tsx";
+import { AllUnread } from "./chats/chats.tsx";
 import { Dialog } from "./dialog.tsx";
 import { Online } from "./online.tsx";
 import { Trash } from "./trash.tsx";

@@ -3,7 +3,7 @@ import { usePath } from "@lattice/screens";
 import { Suspense } from "react";
 import { app } from "./app.ts";
 import { Board } from "./board.tsx";
-import { Chats } from "./chats.tsx";
+import { Chats } from "./chats/chats.tsx";
 import { Notes } from "./notes.tsx";
 import { OpenIssue } from "./open-issue.tsx";
 

@@ -1,7 +1,7 @@
 import { useTeam } from "@lattice/react";
 import { useState } from "react";
-import { app } from "./app.ts";
-import { LineForm } from "./line-form.tsx";
+import { app } from "../app.ts";
+import { LineForm } from "../line-form.tsx";
 
 /** Opens the chats whose keys wait for this person's recovery phrase. */
 export function UnlockForm() {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { failureOf } from "../../../../../test/harness/failure-of.ts";
 import { until } from "../../../../../test/harness/until.ts";
 import { problemOf } from "../../src/index.ts";
-import { codesOf, scene } from "./account-scene.ts";
+import { codesOf, scene } from "../members/account-scene.ts";
 
 const codeOf = async (call: Promise<unknown>) => problemOf(await failureOf(call)).code;
 

@@ -1,7 +1,7 @@
 import { useLive, usePresence, useSnapshot, useTeam } from "@lattice/react";
 import { Avatar, Link } from "@lattice/screens";
 import { Suspense, useCallback, useSyncExternalStore } from "react";
-import { app, type Chat } from "./app.ts";
+import { app, type Chat } from "../app.ts";
 import { ChatView, usePartner } from "./chat-view.tsx";
 
 /** Lists the chats that have messages, and then one for each other member. Nobody has to create a chat. */

@@ -1,7 +1,7 @@
 import { useFeed, useLive, useMarkRead, useTeam } from "@lattice/react";
 import { Link } from "@lattice/screens";
-import { app, type Chat } from "./app.ts";
-import { LineForm } from "./line-form.tsx";
+import { app, type Chat } from "../app.ts";
+import { LineForm } from "../line-form.tsx";
 import { UnlockForm } from "./unlock-form.tsx";
 
 export function ChatView({ chat }: { chat: Chat }) {
