@@ -69,7 +69,11 @@ it("exports name each own circle that is not open, and no circle of others", asy
 
 it("exports no row that a cascade hides, although no admin has opened that version of the app", async () => {
   const { defined, admit } = await scene();
-  const newTables = { posts: table({}), likes: table({ post: ref("posts", { onDelete: "cascade" }) }) };
+  const open = { write: "writers" } as const;
+  const newTables = {
+    posts: table({}, open),
+    likes: table({ post: ref("posts", { onDelete: "cascade" }) }, open),
+  };
   const account = { ...defined.schema.account, tables: newTables };
   const newer = defineApp({ tables: newTables, circleTables: newTables, account });
   const { app, team, exported } = await admit("ben", newer as unknown as typeof defined);
