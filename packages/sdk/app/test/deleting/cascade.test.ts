@@ -166,6 +166,10 @@ describe("a ref that cascades", () => {
     const copy = await ann.copy({ name: "copy" });
     onTestFinished(copy.close);
     await valueWhen(copy.tables.comments.query(), (rows) => names(rows).join() === "ann,ben");
+    const { rows } = await copy.tablesStore.client.list({ table: "$authors@admins" });
+    expect(rows.map(({ id, fields }) => `${id} ${fields}`)).toContain(
+      `${(await ben.me.ready()).id.slice(0, 32)} {"name":"ben"}`,
+    );
 
     const second = await copy.copy({ name: "second" });
     onTestFinished(second.close);

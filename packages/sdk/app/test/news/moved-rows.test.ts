@@ -116,6 +116,19 @@ it("counts a mark of release 0.6 for the rows that had moved by then", async () 
   await expectUnread("cellar1");
 });
 
+it("stores the marks of moved rows in their documented form", async () => {
+  const { ann, ben, client, read, move } = await scene();
+  await write(ann.team, "hall1", "hall2");
+  await move("hall1", "attic");
+  await read("hall");
+  await ben.team.flush();
+  const { rows } = await client.list({ table: "$read" });
+  const scope = hashedName(ben.team.id, "messages", "channel");
+  const at = [expect.stringMatching(/^[\w+/-]{22}$/)];
+  const marks = ['"hall"', '{"moved":true}'].map((group) => ({ scope, group, birthsOnlyMs: 0, at }));
+  expect(new Set(rows.map(({ fields }) => JSON.parse(fields) as unknown))).toEqual(new Set(marks));
+});
+
 it("stores nothing for a row that moves after it was read, and a bounded list of the others", async () => {
   const { ann, ben, client, read } = await scene();
   const ids = Array.from({ length: MOVED_UNREAD_COUNT_MAX + 10 }, (_, at) => `${at}`);
