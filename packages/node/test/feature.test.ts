@@ -92,6 +92,6 @@ function declareUptime(): void {
   const bool = 8;
   const uint32 = 13;
   const uptime = new MessageType("Uptime", [{ no: 1, name: "seconds", kind: "scalar", T: uint32 }]);
-  addField(sync.Frame, { no: 25, name: "uptime", kind: "message", oneof: "frame", T: () => uptime });
-  addField(sync.Hello, { no: 16, name: "uptime", kind: "scalar", opt: true, T: bool });
+  addField(sync.Frame, { no: 26, name: "uptime", kind: "message", oneof: "frame", T: () => uptime });
+  addField(sync.Hello, { no: 18, name: "uptime", kind: "scalar", opt: true, T: bool });
 }
