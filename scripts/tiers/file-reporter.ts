@@ -8,7 +8,12 @@ export default class FileReporter implements Reporter {
     const seconds = ((collectDuration + duration) / 1000).toFixed(1);
     const [test] = file.children.allTests("failed");
     const [error] = test?.result().errors ?? file.errors();
-    const reason = error ? ` > ${test?.name ?? "outside of tests"}: ${error.message.split("\n")[0]}` : "";
+    const reason = error ? ` > ${test?.name ?? "outside of tests"}: ${oneLine(error.message)}` : "";
     console.log(`\nfile ${file.state()} in ${seconds} s: ${file.relativeModuleId}${reason}`);
   }
+}
+
+/** The cause often follows the first line, as the output of a command does. */
+function oneLine(message: string): string {
+  return message.replaceAll(/\s+/g, " ").slice(0, 1_000);
 }
