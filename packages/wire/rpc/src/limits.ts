@@ -14,7 +14,7 @@ export const ERROR_TEXT_BYTES_MAX = 4 << 10;
 export const ERROR_BYTES_MAX = 7 << 10;
 /** How long `close` waits for clients to receive pending replies. */
 export const CLOSE_GRACE_MS = 1_000;
-/** How long `connect` waits for the program on the socket to speak HTTP/2. */
-export const CONNECT_TIMEOUT_MS = 5_000;
+/** How long `connect` waits for the program on the socket to speak HTTP/2. A node on a busy machine can take many seconds. */
+export const CONNECT_TIMEOUT_MS = 20_000;
 /** Longest pause between attempts to reconnect. gRPC's default of 120 s is meant for the internet. */
 export const RECONNECT_BACKOFF_MS_MAX = 1_000;
