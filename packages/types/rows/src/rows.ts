@@ -16,6 +16,7 @@ import { CUTS, updateIds, UPDATES } from "@lattice/yjs/internal";
 import {
   commandWithCircles,
   loadCircles,
+  onlyInOwnCircles,
   openingStoredNames,
   queryWithCircles,
   streamWithCircles,
@@ -117,8 +118,8 @@ export const rows: StoreType<RowsClient> = defineStore({
   commands: {
     insert: withTypedTableName(insert),
     update: withTypedTableName(update),
-    delete: withTypedTableName(remove),
-    restore: withTypedTableName(restore),
+    delete: withTypedTableName(onlyInOwnCircles(remove)),
+    restore: withTypedTableName(onlyInOwnCircles(restore)),
     attach: withTypedTableName(attach),
     load: withTypedTableName(async (context, request) => (await importLoad()).load(context, request)),
     write: writeAnywhere,

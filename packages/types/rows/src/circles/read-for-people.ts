@@ -20,8 +20,8 @@ export async function readForPeople<Request extends { readonly table: string }, 
   request: Request,
   method: (context: Context, request: Request) => Reply,
 ): Promise<Awaited<Reply>> {
-  const { circleId, name, rule } = parseStoredCircleTable(request.table)!;
-  const { address } = await ownCircle(context, circleId);
+  const { name, rule } = parseStoredCircleTable(request.table)!;
+  const { address } = await ownCircle(context, request.table);
   // A sealed value is stored as an object, so queries can compare all other fields.
   const fields = fieldsOf(context.read, request.table);
   const sealed = new Set(fields.filter(({ kind }) => kind === "object").map((field) => field.name));
@@ -38,9 +38,9 @@ export async function readForPeople<Request extends { readonly table: string }, 
   }
 }
 
-/** Throws unless this device is inside. */
-async function ownCircle(context: Context, id: Uint8Array): Promise<Circle> {
-  const circle = (await context.circles?.())?.find(id);
+/** Returns the circle that has a stored table. Throws unless this device is inside. */
+export async function ownCircle(context: Pick<Context, "circles">, table: string): Promise<Circle> {
+  const circle = (await context.circles?.())?.find(parseStoredCircleTable(table)!.circleId);
   if (circle?.isInside() === true) return circle;
   throw new LatticeError(
     "permission-denied",

@@ -4,7 +4,7 @@ import { clearCircle, deleteHiddenInCircles } from "./all-circles.ts";
 import { followAccess } from "./follow-access.ts";
 import { restoreInCircles, revertInCircles } from "./past-in-circles.ts";
 import { activityInCircles, countInCircles, dumpInCircles, trashInCircles } from "./queries-in-circles.ts";
-import { readForPeople } from "./read-for-people.ts";
+import { ownCircle, readForPeople } from "./read-for-people.ts";
 import {
   changesInCircles,
   followInCircles,
@@ -29,6 +29,7 @@ export interface RowsInCircles {
   readonly changes: typeof changesInCircles;
   readonly followAccess: typeof followAccess;
   readonly readForPeople: typeof readForPeople;
+  readonly ownCircle: typeof ownCircle;
   readonly restore: typeof restoreInCircles;
   readonly revert: typeof revertInCircles;
 }
@@ -49,6 +50,7 @@ export const rowsInCircles: RowsInCircles = {
   changes: changesInCircles,
   followAccess,
   readForPeople,
+  ownCircle,
   restore: restoreInCircles,
   revert: revertInCircles,
 };

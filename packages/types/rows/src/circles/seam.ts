@@ -68,6 +68,15 @@ export function openingStoredNames<Method extends AnyMethod>(ordinary: Method): 
   return method as Method;
 }
 
+/** Refuses a command for people that names the table of a circle, unless this device is in that circle. */
+export function onlyInOwnCircles<Method extends AnyMethod>(ordinary: Method): Method {
+  const method: AnyMethod = async (context, request) => {
+    if (isCircleTable(request.table)) await (await loadCircles()).ownCircle(context, request.table);
+    return await ordinary(context, request);
+  };
+  return method as Method;
+}
+
 function choosing<Method extends AnyMethod>(ordinary: Method, inCircles: AnyMethod): Method {
   const method: AnyMethod = (context, request, ...rest) =>
     (namesCircle(request) ? inCircles : ordinary)(context, request, ...rest);

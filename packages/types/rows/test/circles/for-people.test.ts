@@ -27,6 +27,19 @@ describe("a circle's stored name", () => {
       await expect(read()).rejects.toThrow("you are not in the circle");
   });
 
+  it("lets no outsider delete or restore a row, not even an admin", async () => {
+    const { ann, ben, eve } = await club();
+    await ben.write({ kind: INSERT, fields: SECRET }, { kind: INSERT, id: "gone", fields: SECRET });
+    await ben.write({ kind: DELETE, id: "gone" });
+    await syncAll(ann, ben, eve);
+    for (const { methods } of [ann, eve]) {
+      await expect(methods.delete({ table, id: "a" })).rejects.toThrow("you are not in the circle");
+      await expect(methods.restore({ table, id: "gone" })).rejects.toThrow("you are not in the circle");
+    }
+    await syncAll(ann, ben, eve);
+    expect(await ben.read()).toEqual({ a: SECRET });
+  });
+
   it("is refused by the methods that cannot open it", async () => {
     const { ben } = await club();
     await ben.write({ kind: INSERT, fields: SECRET });
