@@ -1944,6 +1944,12 @@ export interface UnreadRequest {
      * @generated from protobuf field: optional bool with_stays = 8
      */
     withStays?: boolean;
+    /**
+     * As in TotalsRequest. A row with any other value comes with `unchecked`.
+     *
+     * @generated from protobuf field: optional string accepted = 9
+     */
+    accepted?: string;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.GroupMark
@@ -2027,6 +2033,12 @@ export interface UnreadRow {
      * @generated from protobuf field: optional bool has_lost_stays = 5
      */
     hasLostStays?: boolean;
+    /**
+     * A JSON array with [field] or [field, value] for each field that the caller must check. Such a row comes again after each change.
+     *
+     * @generated from protobuf field: optional string unchecked = 6
+     */
+    unchecked?: string;
 }
 /**
  * The methods for editors are Push, Watch and SetAwareness of lattice:yjs, for one field of a row. Updates and state vectors are
@@ -2053,6 +2065,12 @@ export interface PushTextRequest {
      * @generated from protobuf field: bytes update = 4
      */
     update: Uint8Array;
+    /**
+     * As in FollowRequest. The call fails for a row that a deleted parent hides.
+     *
+     * @generated from protobuf field: repeated lattice.rows.v1.Relation relations = 5
+     */
+    relations: Relation[];
 }
 /**
  * @generated from protobuf message lattice.rows.v1.PushTextReply
@@ -7874,7 +7892,8 @@ class UnreadRequest$Type extends MessageType<UnreadRequest> {
             { no: 5, name: "own_devices", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ },
             { no: 6, name: "read_in_all", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 7, name: "marks", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => GroupMark },
-            { no: 8, name: "with_stays", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 8, name: "with_stays", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 9, name: "accepted", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "object" } }
         ]);
     }
     create(value?: PartialMessage<UnreadRequest>): UnreadRequest {
@@ -7919,6 +7938,9 @@ class UnreadRequest$Type extends MessageType<UnreadRequest> {
                 case /* optional bool with_stays */ 8:
                     message.withStays = reader.bool();
                     break;
+                case /* optional string accepted */ 9:
+                    message.accepted = reader.string();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -7955,6 +7977,9 @@ class UnreadRequest$Type extends MessageType<UnreadRequest> {
         /* optional bool with_stays = 8; */
         if (message.withStays !== undefined)
             writer.tag(8, WireType.Varint).bool(message.withStays);
+        /* optional string accepted = 9; */
+        if (message.accepted !== undefined)
+            writer.tag(9, WireType.LengthDelimited).string(message.accepted);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -8107,7 +8132,8 @@ class UnreadRow$Type extends MessageType<UnreadRow> {
             { no: 2, name: "group", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "value" } },
             { no: 3, name: "births", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 4, name: "stays", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => GroupMark },
-            { no: 5, name: "has_lost_stays", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 5, name: "has_lost_stays", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 6, name: "unchecked", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.json": "value" } }
         ]);
     }
     create(value?: PartialMessage<UnreadRow>): UnreadRow {
@@ -8140,6 +8166,9 @@ class UnreadRow$Type extends MessageType<UnreadRow> {
                 case /* optional bool has_lost_stays */ 5:
                     message.hasLostStays = reader.bool();
                     break;
+                case /* optional string unchecked */ 6:
+                    message.unchecked = reader.string();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -8167,6 +8196,9 @@ class UnreadRow$Type extends MessageType<UnreadRow> {
         /* optional bool has_lost_stays = 5; */
         if (message.hasLostStays !== undefined)
             writer.tag(5, WireType.Varint).bool(message.hasLostStays);
+        /* optional string unchecked = 6; */
+        if (message.unchecked !== undefined)
+            writer.tag(6, WireType.LengthDelimited).string(message.unchecked);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -8184,7 +8216,8 @@ class PushTextRequest$Type extends MessageType<PushTextRequest> {
             { no: 1, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 2, name: "id", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
             { no: 3, name: "field", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 4, name: "update", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 4, name: "update", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "relations", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Relation, options: { "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<PushTextRequest>): PushTextRequest {
@@ -8193,6 +8226,7 @@ class PushTextRequest$Type extends MessageType<PushTextRequest> {
         message.id = "";
         message.field = "";
         message.update = new Uint8Array(0);
+        message.relations = [];
         if (value !== undefined)
             reflectionMergePartial<PushTextRequest>(this, message, value);
         return message;
@@ -8213,6 +8247,9 @@ class PushTextRequest$Type extends MessageType<PushTextRequest> {
                     break;
                 case /* bytes update */ 4:
                     message.update = reader.bytes();
+                    break;
+                case /* repeated lattice.rows.v1.Relation relations */ 5:
+                    message.relations.push(Relation.internalBinaryRead(reader, reader.uint32(), options));
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -8238,6 +8275,9 @@ class PushTextRequest$Type extends MessageType<PushTextRequest> {
         /* bytes update = 4; */
         if (message.update.length)
             writer.tag(4, WireType.LengthDelimited).bytes(message.update);
+        /* repeated lattice.rows.v1.Relation relations = 5; */
+        for (let i = 0; i < message.relations.length; i++)
+            Relation.internalBinaryWrite(message.relations[i], writer.tag(5, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
