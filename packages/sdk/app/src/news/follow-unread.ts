@@ -9,10 +9,11 @@
  */
 import type { Device } from "@lattice/handle";
 import { fromHex } from "@lattice/model";
-import { decodeClocks, encodeClocks, type rowsV1 } from "@lattice/rows/client";
+import { decodeClocks, encodeClocks, type Json, type rowsV1 } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import { requestFieldsOf } from "../reading/selection.ts";
 import { storeClosed } from "../reading/store-closed.ts";
+import { acceptedValuesOf } from "../schema/accepted-values.ts";
 import type { TeamParts } from "../team-parts.ts";
 import { hashedName } from "./mark-rows.ts";
 import { ALL_GROUPS, MOVED_UNREAD, type Marks, type NewRow } from "./marks.ts";
@@ -80,16 +81,29 @@ async function followRows(
 
       const { isFirst } = step[0]!;
       if (isFirst) unread = new UnreadSet(marks);
+      const problems = new Map<string, string>();
       for (const { rows, gone } of step.splice(0)) {
         for (const id of gone) unread.remove(id);
-        for (const row of rows) unread.put(row.id, newRowOf(row));
+        for (const row of rows) {
+          const problem = problemOf(source, row);
+          if (problem === undefined) unread.put(row.id, newRowOf(row));
+          else problems.set(row.id, problem);
+        }
       }
+      for (const id of problems.keys()) unread.remove(id);
+      source.group.queries.get(source.schema.storedName)!.noteInvalid(problems);
       if (isFirst || unread.hasChanged) showValue();
     }
     throw storeClosed();
   } finally {
     listeners.delete(onMarks);
   }
+}
+
+/** Says why a row fails the schema. Lists leave such a row out, so nobody could read it. */
+function problemOf({ schema }: UnreadSource, { unchecked = "[]" }: rowsV1.UnreadRow): string | undefined {
+  const entries = JSON.parse(unchecked) as [field: string, value?: Json][];
+  return entries.map(([field, value]) => schema.problemWith(field, value)).find((each) => each !== undefined);
 }
 
 function newRowOf({ id, group, births, stays, hasLostStays = false }: rowsV1.UnreadRow): NewRow {
@@ -113,6 +127,7 @@ function requestOf({ schema, by, group, parts }: UnreadSource, marks: Marks): ro
     by,
     withStays: true,
     defaults,
+    accepted: acceptedValuesOf(schema),
     relations: schema.relations.length > 0 ? group.relations : [],
     ownDevices: ownDevices.map(({ key }) => fromHex(key)!),
     readInAll: encodeClocks(marks.of(ALL_GROUPS)),

@@ -3,10 +3,10 @@
  *
  * A *mark* has the clocks of the births that were read, in one group or in all. The stream knows only the marks of its
  * request. Marks only grow, so the app applies later ones itself, and that is why each row comes with its births. A row
- * that has moved between groups also comes with its `Stays`, by which the app judges it.
+ * that has moved between groups also comes with its `Stays`, by which the app judges it. A row that may fail
+ * the app's schema comes with the values in doubt, as in `FollowTotals`.
  */
 import { equalBytes } from "@lattice/model";
-import type { StateReader } from "@lattice/store";
 import type { Context } from "../follow/change-tracker.ts";
 import { followTable, type Summary } from "../follow/follow-table.ts";
 import { UnreadEvent, UnreadRow, type UnreadRequest } from "../gen/lattice/rows/v1/rows.ts";
@@ -14,7 +14,9 @@ import { ENTRY_WEIGHT, ID_BYTES_MAX, REPLY_BYTES_MAX } from "../limits.ts";
 import { checkFieldName } from "../names.ts";
 import { readerOf, selectionOf, type Selection } from "../select/selection.ts";
 import { Turn } from "../select/turn.ts";
-import { passesLens } from "../state/stored-row.ts";
+import type { RowReader } from "../state/lens.ts";
+import { passesLens, StoredRow } from "../state/stored-row.ts";
+import { fieldChecksOf, type FieldCheck } from "../totals/field-check.ts";
 import { coversAny, decodeClocks, deviceOf, encodeClocks, joinClocks, type Clocks } from "./clocks.ts";
 import { groupOf } from "./group.ts";
 import { batchesOf, birthsOf, type AnyRow } from "./row-clocks.ts";
@@ -47,9 +49,10 @@ export function followUnread(
 }
 
 class UnreadRows {
-  readonly #read: StateReader;
+  readonly #read: RowReader;
   readonly #by: string;
   readonly #selection: Selection;
+  readonly #checks: readonly FieldCheck[];
   /** Also covers all writes of the person's own devices. */
   readonly #readInAll: Clocks;
   readonly #markByGroup = new Map<string, Clocks>();
@@ -64,6 +67,7 @@ class UnreadRows {
     this.#read = context.read;
     this.#by = request.by;
     this.#selection = selectionOf(request);
+    this.#checks = fieldChecksOf(request.accepted);
     if (request.by !== "") checkFieldName(request.by);
     const { table, by } = request;
     const defaultGroup = groupOf(this.#selection.defaults.get(by));
@@ -108,7 +112,8 @@ class UnreadRows {
         this.#sent.delete(id);
         event.gone.push(id);
       } else {
-        this.#sent.set(id, row);
+        // The values may be large, so they are not kept. No row equals the entry then, and each change sends it again.
+        this.#sent.set(id, row.unchecked === undefined ? row : { ...row, unchecked: "" });
         event.rows.push(row);
       }
     }
@@ -124,17 +129,29 @@ class UnreadRows {
     const arrival = moved === undefined ? births : decodeClocks(moved.stays[0]!.clocks);
     const mark = this.#markByGroup.get(group);
     if (mark !== undefined && coversAny(mark, arrival)) return undefined;
-    return { id: row.id, group, stays: [], ...moved, births: encodeClocks(births) };
+    const inDoubt = this.#valuesInDoubt(row);
+    return { id: row.id, group, stays: [], ...moved, ...inDoubt, births: encodeClocks(births) };
+  }
+
+  #valuesInDoubt(row: AnyRow): Pick<UnreadRow, "unchecked"> {
+    // A scan has no lens, and so would give the sealed values of a circle.
+    const opened = this.#read.lensOf?.(row.table) ? new StoredRow(this.#read, row) : row;
+    const entries = this.#checks.flatMap((check) => {
+      const value = opened.value(check.field);
+      if (check.accepts(value)) return [];
+      return [value === undefined ? [check.field] : [check.field, value]];
+    });
+    return entries.length === 0 ? {} : { unchecked: JSON.stringify(entries) };
   }
 }
 
 /** This is an upper bound of the bytes beside the id, because a code unit takes at most three in UTF-8. */
-function weightOf({ group, births, stays }: UnreadRow): number {
+function weightOf({ group, births, stays, unchecked = "" }: UnreadRow): number {
   const ofStays = stays.reduce(
     (sum, stay) => sum + ENTRY_WEIGHT + 3 * stay.group.length + stay.clocks.length,
     0,
   );
-  return 3 * group.length + births.length + ofStays;
+  return 3 * (group.length + unchecked.length) + births.length + ofStays;
 }
 
 function isSame(a: UnreadRow | undefined, b: UnreadRow | undefined): boolean {
