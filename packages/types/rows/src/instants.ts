@@ -28,6 +28,11 @@ export function fieldOfInstant(name: string): string | undefined {
   return name.startsWith(PREFIX) ? name.slice(PREFIX.length) : undefined;
 }
 
+/** Whether a value is a date with a time of day. */
+export function isTime(value: unknown): value is string {
+  return typeof value === "string" && ISO_TIME.test(value);
+}
+
 /** Converts a time, or each time in an array. A time without an offset counts as UTC, so that all devices agree. */
 export function instantOf<Value extends Json | undefined>(value: Value): Value {
   if (Array.isArray(value)) return value.map(instantOf) as unknown as Value;

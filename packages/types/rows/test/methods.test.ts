@@ -27,6 +27,24 @@ test("tables tell the kinds and counts of their fields", async () => {
   expect((await ann.methods.tables({})).tables).toEqual([{ name: "t", count: 2, fields }]);
 });
 
+test("a bound with a time of day compares instants, whatever the offsets", async () => {
+  const [ann] = await pair({ due: "2030-01-08T10:00:00+02:00" });
+  await write(ann, { kind: INSERT, id: "b", fields: { due: "2030-01-08T07:00:00-05:00" } });
+  const idsOf = async (conditions: object): Promise<string> => {
+    const query = { table: "t", where: JSON.stringify(conditions) };
+    const ids = (await ann.methods.list(query)).rows.map(({ id }) => id);
+    expect((await ann.methods.count(query)).count).toBe(ids.length);
+    for await (const { id } of ann.methods.watch(query)) {
+      expect(id).toBe(ids[0] ?? "");
+      break;
+    }
+    return ids.join();
+  };
+  expect(await idsOf({ due: { lt: "2030-01-08T08:15Z" } })).toBe("a");
+  expect(await idsOf({ $or: [{ due: { gte: "2030-01-08T13:00+01:00" } }] })).toBe("b");
+  expect(await idsOf({ due: { gt: "2030-01-08T00:00Z", lt: "2030-02", contains: "+02" } })).toBe("a");
+});
+
 test("an unknown table or field is refused with a suggestion, unless it is meant to be new", async () => {
   const ann = replica("ann");
   await expect(ann.methods.insert({ table: "issues" })).rejects.toThrow(

@@ -39,8 +39,9 @@ import { StoredRow } from "../state/stored-row.ts";
 import { decodeUtf8 } from "../utf8.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { decodeCursor, encodeCursor, invalidCursor } from "./cursor.ts";
-import { assertField, assertSelectable, assertTable, isField } from "./known-names.ts";
+import { assertField, assertTable, isField } from "./known-names.ts";
 import { plainRow } from "./plain-row.ts";
+import { selectionForPeople } from "./selection-for-people.ts";
 import { storedTableName, typedTableName } from "./table-names.ts";
 
 type Context = QueryContext<v1.RowsOp>;
@@ -106,8 +107,7 @@ export async function list(context: Context, request: v1.ListRequest): Promise<v
   const orderBy = request.orderBy.map((typed) =>
     markLanguage(typed, (name) => isField(read, request.table, name)),
   );
-  const selection = selectionOf({ ...request, orderBy, limit: pageSize(request.limit) });
-  assertSelectable(read, selection);
+  const selection = selectionForPeople(read, { ...request, orderBy, limit: pageSize(request.limit) });
   const after = request.cursor.length === 0 ? undefined : decodeCursor(read, selection, request.cursor);
   const hidden = await hiddenIds(context, request);
 
@@ -171,10 +171,9 @@ function fileIn(context: Context, { table, id, field }: v1.DownloadRequest): v1.
  */
 export async function count(context: Context, request: v1.CountRequest): Promise<v1.CountReply> {
   const isFromPerson = request.defaults === "";
-  const table = isFromPerson ? storedTableName(context.read, request.table) : request.table;
-  const selection = selectionOf({ ...request, table });
-  if (!isFromPerson) return { count: await countRows(context, selection) };
-  assertSelectable(context.read, selection);
+  if (!isFromPerson) return { count: await countRows(context, selectionOf(request)) };
+  const table = storedTableName(context.read, request.table);
+  const selection = selectionForPeople(context.read, { ...request, table });
   return await withHiddenOf(context, { table }, async (hidden) => ({
     count: await countRows(context, { ...selection, hidden: idsIn(hidden, table) }),
   }));

@@ -14,18 +14,17 @@ import { WatchEvent, WatchEvent_Kind, type WatchRequest } from "../gen/lattice/r
 import { hiddenIds, idsIn, withHiddenOf } from "../parents/stored-relations.ts";
 import { matches } from "../query.ts";
 import { selectRows } from "../select/select.ts";
-import { readerOf, selectionOf, type Selection } from "../select/selection.ts";
+import { readerOf, type Selection } from "../select/selection.ts";
 import { StoredRow } from "../state/stored-row.ts";
-import { assertSelectable } from "./known-names.ts";
 import { plainRow } from "./plain-row.ts";
+import { selectionForPeople } from "./selection-for-people.ts";
 
 export async function* watch(
   context: Context,
   request: WatchRequest,
   signal: AbortSignal,
 ): AsyncIterable<WatchEvent> {
-  const selection = selectionOf(request);
-  assertSelectable(context.read, selection);
+  const selection = selectionForPeople(context.read, request);
   while (!signal.aborted) {
     const outcome = yield* new Watcher(context, selection).run(signal);
     if (outcome === "ended") return;
