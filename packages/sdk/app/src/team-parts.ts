@@ -412,6 +412,7 @@ export class TeamParts implements TeamStores {
   #newTexts(): Texts {
     return new Texts({
       client: this.tablesStore.client,
+      relations: () => this.tables.relations,
       me: () => this.people.me(),
       // A query shows a new row before the node has it. A text of that row can be opened only after that write.
       whenWritten: () => this.writer.flush(),

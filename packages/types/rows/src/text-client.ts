@@ -8,6 +8,7 @@
 import type { Methods } from "@lattice/store";
 import type { DocumentsClient } from "@lattice/yjs/provider";
 import type { RowsClient } from "./gen/lattice/rows/v1/rows.client.ts";
+import type { Relation } from "./gen/lattice/rows/v1/rows.ts";
 
 /** The field of a row that has the rich text. */
 export interface TextPlace {
@@ -20,18 +21,19 @@ export type TextClient = Pick<Methods<DocumentsClient>, "push" | "watch" | "setA
 
 /**
  * Returns the first argument of `new LatticeProvider(client, name, doc)`. The provider's `name` is dropped from each
- * request, so it can be any text.
+ * request, so it can be any text. With `relations`, a row that a deleted parent hides takes no edits.
  */
 export function textClient(
   methods: Pick<Methods<RowsClient>, "pushText" | "followText" | "setCursor">,
   { table, id, field }: TextPlace,
+  relations: Relation[] = [],
 ): TextClient {
   const withPlace = <Request extends { name?: string }>(request: Request | undefined) => {
     const { name: _name, ...rest } = request ?? {};
     return { ...rest, table, id, field };
   };
   return {
-    push: (request, options) => methods.pushText(withPlace(request), options),
+    push: (request, options) => methods.pushText({ ...withPlace(request), relations }, options),
     watch: (request, options) => methods.followText(withPlace(request), options),
     setAwareness: (request, options) => methods.setCursor(withPlace(request), options),
   };

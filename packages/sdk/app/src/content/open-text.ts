@@ -19,6 +19,8 @@ export { TextHistory } from "./text-history.ts";
 
 export interface OpenTextOptions {
   readonly client: Methods<RowsClient>;
+  /** The refs that cascade. With them, the node refuses edits of a row that a deleted parent hides. */
+  readonly relations: rowsV1.Relation[];
   /** The person whose name the other members see at the cursor. */
   readonly me: Person;
   /** Is called when the text gets its first unsaved edit. The returned function is called when it has none again. */
@@ -41,7 +43,8 @@ export interface TrackedText extends OpenText {
 /** Resolves when the document has the content that the node has. */
 export async function openText(place: TextPlace, options: OpenTextOptions): Promise<TrackedText> {
   const doc = new Doc();
-  const client = textClient(options.client, place);
+  const { relations } = options;
+  const client = textClient(options.client, place, relations);
   /**
    * The local updates since the text was last saved completely. Some may be on disk already, which does no harm,
    * because Yjs can apply an update twice.
@@ -105,7 +108,7 @@ export async function openText(place: TextPlace, options: OpenTextOptions): Prom
     provider,
     place,
     save,
-    unsaved: () => ({ ...place, update: mergeUpdates(edits) }),
+    unsaved: () => ({ ...place, relations, update: mergeUpdates(edits) }),
     close: () => (closing ??= saveAndClose()),
   };
 

@@ -16,6 +16,7 @@ import type { TextEdit, TextHistory } from "./text-history.ts";
 export interface TextsOptions extends Pick<OpenTextOptions, "client" | "onError"> {
   /** Returns this device's person. It is asked at each opening, because the person's name can change. */
   readonly me: () => OpenTextOptions["me"];
+  readonly relations: () => OpenTextOptions["relations"];
   /** Resolves when the node has the rows that the app has inserted. */
   readonly whenWritten: () => Promise<void>;
   /** Is called when a text gets its first unsaved edit. The returned function is called when it has none again. */
@@ -119,10 +120,11 @@ export class Texts {
   }
 
   async #connect(place: TextPlace, onError: TextsOptions["onError"]): Promise<TrackedText> {
-    const { client, me, onUnsaved } = this.#options;
+    const { client, relations, me, onUnsaved } = this.#options;
     const { openText } = await import("./open-text.ts");
     return await openText(place, {
       client,
+      relations: relations(),
       me: me(),
       onUnsaved: () => onUnsaved(place),
       onWritten: (write) => this.#editedByPlace.get(keyOf(place))?.history.noteWrite(write),

@@ -53,11 +53,14 @@ export function withHiddenOf<Result>(
  */
 export function assertNotHidden(context: Context, row: RowName): void {
   const parent = hidingParentOf(context, row);
-  if (parent !== undefined)
-    throw new LatticeError(
-      "not-found",
-      `${labelOf(row)} is deleted with ${labelOf(parent)}: restore that first`,
-    );
+  if (parent !== undefined) throw hiddenError(row, parent);
+}
+
+export function hiddenError(row: RowName, parent: RowName): LatticeError {
+  return new LatticeError(
+    "not-found",
+    `${labelOf(row)} is deleted with ${labelOf(parent)}: restore that first`,
+  );
 }
 
 /** Returns the deleted row above a hidden one, or undefined if the row is not hidden. It does not pause. */

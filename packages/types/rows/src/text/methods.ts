@@ -28,7 +28,9 @@ import type {
 } from "../gen/lattice/rows/v1/rows.ts";
 import { TEXT_COUNT_MAX } from "../limits.ts";
 import { checkFieldName } from "../names.ts";
+import { hiddenError } from "../parents/stored-relations.ts";
 import { rowKey, type RowName } from "../state/keys.ts";
+import { DraftTree } from "../write/draft-tree.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { opOf, type Context } from "../write/submit.ts";
 import { documentName, documentOpOf, textFieldsOf, textWriteOf } from "./document-name.ts";
@@ -53,6 +55,8 @@ export async function pushText(context: Context, request: PushTextRequest): Prom
   const { read, author, role } = context;
   const draft = checkedDraft(read, request);
   draft.assertExists();
+  const parent = new DraftTree(context, request.relations).hidingParentOf(draft);
+  if (parent !== undefined) throw hiddenError(request, parent);
   const fields = textFieldsOf(read, draft.stored);
   // `textFieldsOf` lists at most that many, so `===` also catches a row that has more.
   if (fields.length === TEXT_COUNT_MAX && !fields.includes(request.field))

@@ -5,6 +5,7 @@
 import type { Relation } from "../gen/lattice/rows/v1/rows.ts";
 import { idProblem } from "../names.ts";
 import { graphOf } from "../parents/hidden.ts";
+import { isHidden } from "../parents/hidden-rows.ts";
 import { isValue, valueOf } from "../state/content.ts";
 import { rowKey, type RowName } from "../state/keys.ts";
 import { RowDraft } from "./row-draft.ts";
@@ -44,6 +45,29 @@ export class DraftTree {
       const id = isValue(content) ? valueOf(content) : undefined;
       return typeof id === "string" && idProblem(id) === undefined ? { table: parent, id } : [];
     });
+  }
+
+  /**
+   * Returns the deleted row above a hidden one, which an edit would bring back as an orphan. There is none if the drafts
+   * restore that parent, or move the row away from it.
+   */
+  hidingParentOf(draft: RowDraft): RowName | undefined {
+    if (!draft.exists || !draft.stored.exists) return undefined;
+    // The loop also visits what it adds to the map, and so walks up through all ancestors, each once.
+    const ancestors = new Map([[rowKey(draft.stored), draft]]);
+    for (const ancestor of ancestors.values()) {
+      // The graph may need a scan, so only a row below a deleted one asks it.
+      if (ancestor.isDeleted) {
+        const hidden = graphOf(this.#context, this.#relations).hiddenAtOnce();
+        return isHidden(hidden, draft.stored) ? ancestor.stored : undefined;
+      }
+      for (const parent of this.parentsOf(ancestor)) {
+        const key = rowKey(parent);
+        if (!ancestors.has(key))
+          ancestors.set(key, this.#drafts.get(key) ?? new RowDraft(this.#context.read, parent));
+      }
+    }
+    return undefined;
   }
 
   /** Returns the rows on all levels below this one. */

@@ -29,6 +29,7 @@ import { checkFieldName } from "../names.ts";
 import { graphOf } from "../parents/hidden.ts";
 import type { RowTip } from "../parents/row-graph.ts";
 import { marksFor, uncovered, writesOf } from "../parents/seen.ts";
+import { hiddenError } from "../parents/stored-relations.ts";
 import { shownName } from "../rules.ts";
 import { REMOVED } from "../state/content.ts";
 import { rowKey, SEEN_FIELD, type RowName } from "../state/keys.ts";
@@ -79,7 +80,7 @@ interface UndoneParent {
 }
 
 class Transaction {
-  /** The `rowKey` of each row that a conditional delete must leave. If there are any, the drafts are invalid. */
+  /** The `rowKey` of each row that conditional changes must leave. If there are any, the drafts are invalid. */
   readonly spared = new Set<string>();
   readonly #context: Context;
   readonly #relations: readonly Relation[];
@@ -127,7 +128,17 @@ class Transaction {
     for (const [{ stored }, parent] of this.#undoneParents)
       if (this.#hasNewWorkBelow(stored, parent)) this.spared.add(rowKey(stored));
 
+    for (const change of changes) this.#keepHidden(change);
+
     return [...this.#drafts.values()].filter((draft) => !this.#wouldHideSharedRow(draft));
+  }
+
+  /** A hidden row counts as deleted, so a change of it fails, and a conditional one is skipped. */
+  #keepHidden(change: Change): void {
+    const parent = this.#tree.hidingParentOf(this.#draft(change));
+    if (parent === undefined) return;
+    if (!isConditional(change)) throw hiddenError(change, parent);
+    this.spared.add(rowKey(change));
   }
 
   #draft(name: RowName): RowDraft {

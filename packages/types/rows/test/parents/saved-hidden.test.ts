@@ -29,6 +29,9 @@ async function start(directory: string) {
         changes: drafts.map((each) => changeOf({ kind: UPSERT, ...each })),
         relations,
       }),
+    /** Without relations, a write also reaches a hidden row, like that of a device that lacks the delete. */
+    writeUnrelated: (draft: Draft) =>
+      store.methods.write({ changes: [changeOf({ kind: UPSERT, ...draft })] }),
     pushText(id: string) {
       const doc = new Y.Doc();
       doc.getText("text").insert(0, "word");
@@ -159,7 +162,12 @@ test("queries give the same rows and orphans as a new scan, across writes and st
             const hidden = ids.get("t");
             expect(await app.orphans()).toEqual(Array.from(orphans, ([row, parent]) => [row.id, parent.id]));
             expect(await app.ids()).toEqual((await app.ids([])).filter((id) => hidden?.has(id) !== true));
-          } else await app.write(each);
+          } else if (
+            app.afterScan().ids.get("t")?.has(each.id) === true &&
+            !("kind" in each && each.kind === DELETE)
+          )
+            await app.writeUnrelated(each);
+          else await app.write(each);
         }
       } finally {
         await app[Symbol.asyncDispose]();

@@ -150,13 +150,11 @@ async function deleteParent(story: Story): Promise<void> {
   const edits = [1, 2].map(() => treeEdit(editor.child, random, "unseen"));
   await methodsOf(editor.child, rows).write({ changes: edits });
   const id = random.pick(FOLDERS);
-  const changes = [rowsV1.Change_Kind.UPSERT, rowsV1.Change_Kind.DELETE].map((kind) => ({
-    kind,
-    table: "folders",
-    id,
-  }));
-  for (const change of changes)
-    await methodsOf(deleter.child, rows).write({ changes: [change], relations: RELATIONS });
+  const folder = { table: "folders", id };
+  const methods = methodsOf(deleter.child, rows);
+  // The folder may be hidden, so the upsert names no relations.
+  await methods.write({ changes: [{ ...folder, kind: rowsV1.Change_Kind.UPSERT }] });
+  await methods.write({ changes: [{ ...folder, kind: rowsV1.Change_Kind.DELETE }], relations: RELATIONS });
   if ([...(await orphansOf(deleter.child)).values()].includes(`folders/${id}`))
     throw new Violation("rows", `the delete of folders/${id} leaves a row that it has seen`);
   await check(story);
