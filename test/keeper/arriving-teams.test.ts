@@ -53,3 +53,18 @@ it("a short job says that it has no team only after it has asked a keeper of its
   await mesh.keeper().stop();
   await expect(find()).rejects.toMatchObject({ code: "unavailable", details: { cause: "arriving" } });
 });
+
+it("a short job that its account has removed does not wait for a team", async () => {
+  await using mesh = new Mesh({ syncsBriefly: true });
+  const { laptop } = await founder(mesh);
+  const wanted = { store: undefined, type: laptop.node.resolve("flat").row.type };
+  const phone = await started(mesh, "phone");
+  await phone.client.node.joinAccount({ link: (await laptop.client.node.linkDevice({})).token });
+  await mesh.pass(5_000);
+  await laptop.client.node.removeFromAccount({ device: "phone" });
+  await mesh.pass(5_000);
+
+  const host = { node: await phone.start(), words: DEVICE_WORDS };
+  const finding = findArrivedStore(host, wanted, new AbortController().signal);
+  await expect(finding).rejects.toMatchObject({ code: "not-found" });
+});

@@ -202,9 +202,11 @@ export class Node extends NodeCore {
   }
 
   override hasMissedPeers(root: Store): boolean {
-    const { options, membership } = this.#parts;
+    const { options, membership, departures } = this.#parts;
     return (
       options.syncsBriefly === true &&
+      // No peer will ever sync with a node that is out.
+      !departures.isOutside(root) &&
       membership.peersOf(root).length > 0 &&
       !this.#briefSyncs.hasReached(root)
     );
