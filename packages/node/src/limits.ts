@@ -99,6 +99,8 @@ export const HANDOVER_BYTES_MAX = 64 << 20;
 /** A write or a file counts as at least this large, which bounds their number too. */
 export const HANDOVER_WRITE_BYTES_MIN = 4 << 10;
 export const HANDOVER_FILE_BYTES_MIN = 64 << 10;
+/** A key counts for much more, because members answer each with a key of their own, which is never pruned. */
+export const HANDOVER_KEY_BYTES_MIN = 1 << 20;
 /** A handover ends this long after its first write or file. Otherwise a trickle of writes could delay checkpoints without end. */
 export const HANDOVER_OPEN_MS = 7 * DAY_MS;
 /** How long either side of a handover waits for the next frame. */

@@ -1,15 +1,17 @@
 /** A removed device hands over what it wrote before its removal. That stays cut until an admin keeps it. */
+import { toSystemOp } from "@lattice/keyring";
 import {
   encodeIntention,
   makeId,
   sha256,
   signIntention,
   utf8,
+  type Clock,
   type FileRef,
   type Hlc,
   type IntentionFields,
 } from "@lattice/model";
-import { sync } from "@lattice/proto";
+import { keepers, keys, sync, weaver } from "@lattice/proto";
 import { bareHello, encodeFrame, SYNC_PROTOCOL } from "@lattice/sync";
 import { describe, expect, it } from "vitest";
 import {
@@ -23,6 +25,7 @@ import {
 } from "../../../../test/harness/nodes/client-steps.ts";
 import type { Device } from "../../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
+import { CLOCK_FRESH_MS, HANDOVER_PAUSE_MS_MAX, START_DELAY_MS } from "../../../node/src/limits.ts";
 import { DAY_MS } from "../kept-team.ts";
 import { founded, moment, onKeeper, TEAM, warningsOf } from "../scene.ts";
 
@@ -43,6 +46,14 @@ async function offline(mesh: Mesh, how: Parameters<typeof founded>[1] & { meets?
     await mesh.pass(10_000);
   };
   return { ann, ben, reconnect };
+}
+
+/** The children then stay closed until after the first refusal, unless something needs them. */
+function withLongStartDelay(clock: Clock): Clock {
+  return {
+    now: () => clock.now(),
+    after: (ms, callback) => clock.after(ms === START_DELAY_MS ? SLOW_MS / 2 : ms, callback),
+  };
 }
 
 function sizesOn({ node }: Device): number[] {
@@ -97,6 +108,56 @@ describe("a device that was offline during its removal", () => {
     await ben.stop();
     await ann.client.store.keepWrites(BEN);
     await expectPhoto(ann, file);
+  });
+
+  it.each(["ben", "laptop"])("hands over to a child that %s has not opened yet", async (name) => {
+    await using mesh = new Mesh();
+    const { ann, ben, reconnect } = await offline(mesh, { meets: "ann" });
+    await put(ben, "water");
+    await ann.client.store.revoke(BEN);
+    await mesh.device(name).start({
+      opensChildrenLater: true,
+      wrap: ({ clock }) => ({ clock: withLongStartDelay(clock) }),
+    });
+    await reconnect();
+    await mesh.pass(SLOW_MS);
+    expect(warningsOf(ann)).toEqual([expect.stringContaining("has cut 1 earlier write of ben")]);
+  });
+
+  it("tries again if it has withheld writes, because waking from sleep looks like a wrong clock", async () => {
+    await using mesh = new Mesh();
+    const { ann, ben, reconnect } = await offline(mesh);
+    mesh.skip(DAY_MS);
+    await put(ben, "water");
+    await mesh.pass(1_000);
+    await ann.client.store.revoke(BEN);
+    await reconnect();
+    expect(seqOn(ann, ben)).toBe(1);
+    await mesh.until(() => expect(seqOn(ann, ben)).toBe(2), CLOCK_FRESH_MS + HANDOVER_PAUSE_MS_MAX);
+  });
+
+  it("hands over the key that it has made when an invite expired", async () => {
+    await using mesh = new Mesh();
+    const { ann, invite } = await founded(mesh);
+    const ben = await invite("ben");
+    await ann.client.store.invite(TEAM);
+    await mesh.pass(3_000);
+    mesh.cut(ben, ann, mesh.keeper());
+    mesh.skip(8 * DAY_MS);
+    await ben.start();
+    await put(ben, "water");
+    await mesh.pass(1_000);
+    await ann.client.store.revoke(BEN);
+    await put(ann, "secret");
+    const before = sizesOn(ben);
+    mesh.heal(ben, mesh.keeper());
+    ben.node.redial();
+    await mesh.pass(SLOW_MS);
+
+    expect(sizesOn(ben)).toEqual(before);
+    expect(warningsOf(ann)).toEqual([expect.stringContaining("has cut 1 earlier write of ben")]);
+    await ann.client.store.keepWrites(BEN);
+    expect(Object.keys(await contentOf(await invite("cara")))).toEqual(["secret", "water"]);
   });
 
   it("hands over nothing after a removal as of a time", async () => {
@@ -186,7 +247,10 @@ describe("a removed device with modified software", () => {
     await put(ben, "water");
     const { id: storeId, genesisHash, history } = ben.node.open("notes");
     const honest = history.local.get(history.local.ownTip().id)!.intention;
-    const hello = { ...bareHello(ben.node.open("team").genesisHash), handover: true };
+    await put(ben, "data", "v", "team");
+    const root = ben.node.open("team");
+    const inRoot = root.history.local.get(root.history.local.ownTip().id)!.intention;
+    const hello = { ...bareHello(root.genesisHash), handover: true };
     await ben.stop();
     await mesh.pass(1_000);
     await ann.client.store.revoke(BEN);
@@ -211,7 +275,11 @@ describe("a removed device with modified software", () => {
       const { body, hash } = encodeIntention({ ...honest, storeId, ...fields });
       return { writes: { bodies: [body], signatures: [signIntention(signer, hash)] } };
     };
-    return { ann, ben, honest, connect, like, [Symbol.asyncDispose]: () => transport.close() };
+    const systemOp = (system: weaver.SystemOp) => {
+      const ops = weaver.Ops.toBinary({ op: { oneofKind: "system", system } });
+      return { genesisHash: root.genesisHash, ...like({ ...inRoot, storeId: root.id, ops }) };
+    };
+    return { ann, ben, honest, connect, like, systemOp, [Symbol.asyncDispose]: () => transport.close() };
   }
 
   it("hands over no write of others, no fork, no write that would float, and no other content", async () => {
@@ -229,6 +297,17 @@ describe("a removed device with modified software", () => {
     expect(await say(PHOTO)).toBeUndefined();
     await mesh.pass(2_000);
     expect([sizesOn(ann)[1], seqOn(ann, ben)]).toEqual([count! + 1, 2]);
+  });
+
+  it("hands over no key that is a change of the keepers too", async () => {
+    await using mesh = new Mesh();
+    await using all = await modified(mesh);
+    const { ask } = await all.connect();
+    const key = toSystemOp(keys.Key.create({ id: new Uint8Array(32) }));
+    const change = keepers.KeeperOp.toBinary(keepers.KeeperOp.create({ setKeeper: {} }));
+    const both = weaver.SystemOp.fromBinary(Uint8Array.of(...weaver.SystemOp.toBinary(key), ...change));
+    expect(await ask(all.systemOp(both))).toBe(false);
+    expect(await ask(all.systemOp(key))).toBe(true);
   });
 
   it.each(["a forgery", "a week"])("is turned away after %s", async (cause) => {

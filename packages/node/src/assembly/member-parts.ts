@@ -87,6 +87,7 @@ export function makeMemberParts(
     keeping,
     inventory,
     catalog,
+    startup,
     membership,
     holdings,
     files,

@@ -6,7 +6,7 @@
  * unconfirmed, and does not give up its copy without `force`.
  */
 import type { Store, Tip } from "@lattice/kernel";
-import { bytesKey, equalBytes, withTimeout, type PubKey } from "@lattice/model";
+import { bytesKey, equalBytes, idText, withTimeout, type PubKey } from "@lattice/model";
 import { decodeBounded, sync } from "@lattice/proto";
 import {
   bareHello,
@@ -20,9 +20,11 @@ import { DIAL_WAIT_MS } from "../../../../limits.ts";
 import type { HandoverPorts } from "./handover-ports.ts";
 import { TimedChannel } from "./timed-channel.ts";
 
-/** Resolves with false if the peer may take more later. Rejects if the connection fails. */
+/** Resolves with false if more may be handed over later. Rejects if the connection fails. */
 export async function giveHandover(root: Store, peer: PubKey, ports: HandoverPorts): Promise<boolean> {
-  const { clock, catalog, membership, dialler, signal } = ports;
+  const { clock, catalog, startup, membership, dialler, signal } = ports;
+  // A node that has just started is refused before its children are open, and a handover that has ended is not repeated.
+  await startup.whenFamilyOpen(idText(root.id));
   // Anybody whom a link names can claim that this node was removed.
   const stores = [root, ...catalog.below(root)].filter(
     (store) => store.history.local.ownTip().seq > 0 && membership.mayRead(store, peer),
@@ -36,7 +38,8 @@ export async function giveHandover(root: Store, peer: PubKey, ports: HandoverPor
     const frames = channel.frames[Symbol.asyncIterator]();
     const giver = new Giver(new TimedChannel({ channel, frames }, ports), ports);
     await giver.run(root, stores);
-    return !giver.isEarly;
+    // A node withholds its writes while its clock seems to be ahead, as it does for a while after the machine has slept.
+    return !giver.isEarly && stores.every(({ history }) => history.unsent.isEmpty);
   } finally {
     channel.abort();
   }

@@ -4,6 +4,7 @@ import type { Keeping } from "../../../../keeping.ts";
 import type { Dialler } from "../../../../reach/dialler.ts";
 import type { Inventory } from "../../../../stores/inventory.ts";
 import type { Membership } from "../../../../stores/membership.ts";
+import type { Startup } from "../../../../stores/startup.ts";
 import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 import type { Holdings } from "../../../copies/receipts/holdings.ts";
 
@@ -13,6 +14,7 @@ export interface HandoverPorts {
   readonly keeping: Keeping | undefined;
   readonly inventory: Inventory;
   readonly catalog: StoreCatalog;
+  readonly startup: Pick<Startup, "whenFamilyOpen">;
   readonly membership: Membership;
   readonly holdings: Holdings;
   readonly files: Files | undefined;

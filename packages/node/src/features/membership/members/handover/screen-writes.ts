@@ -1,13 +1,15 @@
 /**
  * Chooses the writes that a store takes from a batch of a removed device. Core.
  *
- * They must be that device's writes of data, or the merges between them, and continue its chain without a fork. All their parents
- * must be here, so that none floats. The store itself then checks the signatures.
+ * They must be that device's writes of data, the keys that those need, or the merges between them, and continue its chain without
+ * a fork. All their parents must be here, so that none floats. The store itself then checks the signatures.
  */
 import { decodeOps, type Offered, type Store } from "@lattice/kernel";
 import { citationsOf, isMerge } from "@lattice/kernel/internal";
+import { keyIn, toSystemOp } from "@lattice/keyring";
 import { decodeIntention, equalBytes, hlcToMs, type Intention, type PubKey } from "@lattice/model";
-import { HANDOVER_WRITE_BYTES_MIN } from "../../../../limits.ts";
+import { weaver } from "@lattice/proto";
+import { HANDOVER_KEY_BYTES_MIN, HANDOVER_WRITE_BYTES_MIN } from "../../../../limits.ts";
 
 interface Limits {
   readonly author: PubKey;
@@ -55,12 +57,23 @@ export function screenWrites(store: Store, offered: readonly Offered[], limits: 
 }
 
 /** What a write takes from an allowance. */
-export function costOf({ body }: Intention): number {
-  return Math.max(body.length, HANDOVER_WRITE_BYTES_MIN);
+export function costOf(write: Intention): number {
+  return Math.max(write.body.length, isKey(write) ? HANDOVER_KEY_BYTES_MIN : HANDOVER_WRITE_BYTES_MIN);
 }
 
-function isOfData({ history }: Store, write: Intention): boolean {
-  return isMerge(write, history) || decodeOps(write)?.op.oneofKind === "app";
+function isOfData({ history, parent }: Store, write: Intention): boolean {
+  if (isMerge(write, history) || decodeOps(write)?.op.oneofKind === "app") return true;
+  return parent === undefined && isKey(write);
+}
+
+/** A device makes a key even while it is offline, as when an invite expires. Nobody can read its later writes without that. */
+function isKey(write: Intention): boolean {
+  const op = decodeOps(write)?.op;
+  if (op?.oneofKind !== "system") return false;
+  const key = keyIn(op.system);
+  if (key === undefined) return false;
+  // Further fields could make it another op too, such as a change of the keepers.
+  return equalBytes(weaver.SystemOp.toBinary(op.system), weaver.SystemOp.toBinary(toSystemOp(key)));
 }
 
 /** In a store with a window, a write names its parents as citations too, because a snapshot may cover them. */

@@ -7,7 +7,7 @@
  *  3. All that is taken fits into the `Allowance`.
  */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, isFileRef, toHex, type FileRef, type PubKey } from "@lattice/model";
+import { equalBytes, idText, isFileRef, toHex, type FileRef, type PubKey } from "@lattice/model";
 import { decodeBounded, sync } from "@lattice/proto";
 import { FRAME_FIELD_COUNT_MAX, fromBatchFrame, isBatch } from "@lattice/sync";
 import { Allowance } from "./allowance.ts";
@@ -24,6 +24,8 @@ const REFUSED: Reply = {};
 
 /** Runs until the channel ends, and then rejects. The device's hello has been read. */
 export async function takeHandover(root: Store, open: OpenChannel, ports: HandoverPorts): Promise<void> {
+  // The writes for a child that is not open yet would be refused for good, and the allowance would not count that child.
+  await ports.startup.whenFamilyOpen(idText(root.id));
   const channel = new TimedChannel(open, ports);
   const { peer } = open.channel;
   const removal = removalOf(root, peer, ports.membership);
