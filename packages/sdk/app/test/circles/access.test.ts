@@ -210,6 +210,22 @@ it.each([true, false])(
   },
 );
 
+it("does not count on a device that has signed out", async () => {
+  const { mesh, appOf, ann, ben } = await benHasWritten({ hasPhrase: false });
+  const phone = await (await appOf("phone")).join(await ben.addDevice());
+  await mesh.pass(5_000);
+  await phone.signOut();
+  await mesh.pass(5_000);
+
+  const calls = [
+    () => ann.removeDevice(toHex(mesh.device("ben").self)),
+    () => ben.store.leave(),
+    () => ben.signOut(),
+  ];
+  for (const call of calls)
+    expect(await call().then(() => undefined, problemOf)).toMatchObject({ code: "circle-stranded" });
+});
+
 it.each(["removed", "left"])(
   "warns of a holder who is %s, and a readmission brings the rows back",
   async (how) => {

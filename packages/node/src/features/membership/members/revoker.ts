@@ -180,7 +180,7 @@ export class Revoker {
     if (role === Role.UNSPECIFIED) {
       const present = keysInTeam(system);
       const keys = targets.filter((key) => includesBytes(present, key));
-      warnings.push(...strandedCircles(root, { keys, isDryRun }));
+      warnings.push(...strandedCircles(root, { keys, isDryRun, receipts: ports.receipts }));
     } else if (targets[0] !== undefined) {
       warnings.push(...endingLinks(root, plan, { member: targets[0], isDryRun, nowMs: ports.clock.now() }));
     }

@@ -191,10 +191,10 @@ export class RoleChanges {
 
   /** Passes this device's keys of circles on, and returns what the team would still lose with these keys of its person. */
   async #strandedWithout(root: Store, keys: readonly PubKey[]): Promise<Reason[]> {
-    const { copyGuard, departures } = this.#options;
+    const { copyGuard, departures, receipts } = this.#options;
     if (!hasCircles(root) || departures.isOutside(root)) return [];
     await copyGuard.passCircleKeysOn(root);
-    return strandedCircles(root, { keys, isDryRun: true });
+    return strandedCircles(root, { keys, isDryRun: true, receipts });
   }
 
   /**

@@ -76,7 +76,7 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
   if (state.kind === "member") {
     const ownKeys = presentKeys(state.root.system, state.root.author);
     remaining = await leaveAsPerson(own, state.root, request);
-    stranded = await circlesLeftBehind(state.root, ownKeys);
+    stranded = await circlesLeftBehind(own, state.root, ownKeys);
   }
 
   const root = own.storeOf(team);
@@ -93,7 +93,11 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
 }
 
 /** This is judged after the departure, which passes keys on. `ownKeys` are those that the person had before it. */
-async function circlesLeftBehind(root: Store, ownKeys: readonly PubKey[]): Promise<Reason[]> {
+async function circlesLeftBehind(
+  own: OwnAccount,
+  root: Store,
+  ownKeys: readonly PubKey[],
+): Promise<Reason[]> {
   // The person has left by now, so the call must not fail if the code of circles cannot be loaded.
   await Promise.allSettled([usedCirclesOf(root)]);
   if (!root.isOpen) return [];
@@ -101,6 +105,7 @@ async function circlesLeftBehind(root: Store, ownKeys: readonly PubKey[]): Promi
   return strandedCircles(root, {
     keys: ownKeys.filter((key) => !includesBytes(remaining, key)),
     isDryRun: false,
+    receipts: own.ports.receipts,
   });
 }
 

@@ -3,7 +3,7 @@
  * (circles.md §5). That is a refusal, or a warning in a dry run or with `force`.
  *
  * It judges by the wraps, so an admin outside the circle can ask. Any person who stays in the team counts as a holder,
- * because an admin can add them to the circle again.
+ * because an admin can add them to the circle again. A device without a copy does not, because it may have signed out.
  */
 import type { Store } from "@lattice/kernel";
 import { loadedCirclesOf, wrapFor } from "@lattice/keyring";
@@ -22,12 +22,14 @@ import {
 import { shortForm } from "@lattice/model/internal/short-form";
 import { KeyKind, type SystemState } from "@lattice/systemstore";
 import { teamName } from "../../../../stores/store-name.ts";
+import type { Receipts } from "../../../copies/receipts/receipts.ts";
 import { includesBytes, isSamePerson } from "../key-checks.ts";
 
 interface Loss {
   /** Keys of one person that are in the team, or were until this call. */
   readonly keys: readonly PubKey[];
   readonly isDryRun: boolean;
+  readonly receipts: Pick<Receipts, "isCertainlyAbsent">;
 }
 
 /** Turns the `strandedCircles` among the warnings of a dry run into a refusal. */
@@ -45,20 +47,22 @@ export function strandedAmong(warnings: readonly Reason[]): Reason[] {
 }
 
 /** Returns a warning for each such circle. The root's circles must have loaded. */
-export function strandedCircles(root: Store, { keys, isDryRun }: Loss): Reason[] {
+export function strandedCircles(root: Store, { keys, isDryRun, receipts }: Loss): Reason[] {
   const { system } = root;
   const [first] = keys;
   const circles = (first && loadedCirclesOf(root)?.visible(first)) ?? [];
   if (first === undefined || circles.length === 0) return [];
 
   const staying = keysInTeam(system).filter((key) => !includesBytes(keys, key));
-  const before = withFormerPhrases(system, [...staying, ...keys]);
-  const after = withFormerPhrases(system, staying);
+  const isUsable = (key: PubKey): boolean => !receipts.isCertainlyAbsent(root, key);
+  const after = withFormerPhrases(system, staying).filter(isUsable);
+  const before = [...after, ...withFormerPhrases(system, keys)];
   // Nobody can enter a list, so nobody who stays loses its rows once all its people have gone.
   const hasReaders = ({ address, view }: SealedCircle): boolean =>
     "name" in address || view.recipients.some((key) => includesBytes(staying, key));
   const isStranded = (circle: SealedCircle): boolean =>
-    openedCount(circle, after, system) < openedCount(circle, before, system) || waitsInVain(circle, after);
+    openedCount(circle, after, system) < openedCount(circle, before, system) ||
+    (waitsInVain(circle, after) && !waitsInVain(circle, before));
 
   const isPerson = !staying.some((key) => isSamePerson(system, key, first));
   const member = (isPerson ? system.personName(first) : system.memberName(first)) || shortForm(first);
