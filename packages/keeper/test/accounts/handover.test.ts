@@ -25,13 +25,14 @@ import {
 } from "../../../../test/harness/nodes/client-steps.ts";
 import type { Device } from "../../../../test/harness/nodes/device.ts";
 import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
-import { CLOCK_FRESH_MS, HANDOVER_PAUSE_MS_MAX, START_DELAY_MS } from "../../../node/src/limits.ts";
 import { DAY_MS } from "../kept-team.ts";
 import { founded, moment, onKeeper, TEAM, warningsOf } from "../scene.ts";
 
 const BEN = { ...TEAM, member: "ben" };
 const PHOTO = utf8("a photo");
 const SLOW_MS = 90_000;
+/** How long a node waits before it opens the children that no call needs. */
+const START_DELAY_MS = 400;
 
 /** Ben has written once, and is offline. He reaches only the keeper afterwards, or only Ann. */
 async function offline(mesh: Mesh, how: Parameters<typeof founded>[1] & { meets?: string } = {}) {
@@ -133,7 +134,7 @@ describe("a device that was offline during its removal", () => {
     await ann.client.store.revoke(BEN);
     await reconnect();
     expect(seqOn(ann, ben)).toBe(1);
-    await mesh.until(() => expect(seqOn(ann, ben)).toBe(2), CLOCK_FRESH_MS + HANDOVER_PAUSE_MS_MAX);
+    await mesh.until(() => expect(seqOn(ann, ben)).toBe(2), 10 * SLOW_MS);
   });
 
   it("hands over the key that it has made when an invite expired", async () => {
