@@ -1,4 +1,5 @@
 /** What a device and the other members see when an account ends, or the device signs out. */
+import { problemIn } from "@lattice/handle";
 import { expect, it, vi } from "vitest";
 import { codesOf, refusalOf, scene } from "./account-scene.ts";
 
@@ -101,4 +102,26 @@ it.each([
   await ben.account[call]({ ...options, phrase });
   expect(seen).not.toHaveLength(0);
   expect(seen.flat()).toEqual([]);
+});
+
+it.each([
+  ["removal", "device-removed"],
+  ["deletion", "account-deleted"],
+] as const)("still reports the %s of its account while a sign-out runs", async (end, code) => {
+  await using world = scene();
+  const team = await (await world.start("ann")).found("flat");
+  const laptop = await world.start("laptop");
+  await laptop.join(await team.invite());
+  const phrase = await laptop.savePhrase();
+  const phone = await world.start("phone");
+  await phone.recover({ phrase });
+  await (end === "removal" ? laptop.account.removeDevice("phone") : laptop.account.delete({ phrase }));
+  const account = await phone.node.account();
+  const codes = async () => (await account.status()).warnings.map((each) => problemIn(each).code);
+  await world.mesh.until(async () => expect(await codes()).toContain(code));
+
+  // The sign-out may still be refused. A page that had left its screen for this end could not offer `force` then.
+  await account.whileSigningOut(async () => expect(await codes()).toEqual([code]));
+  await phone.account.signOut({ force: true });
+  expect(await codes()).toEqual([]);
 });

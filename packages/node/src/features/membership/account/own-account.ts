@@ -62,6 +62,7 @@ export class OwnAccount {
   readonly #turns = new Turns();
   /** The number of running calls of `whileSigningOut`. */
   #signOutCount = 0;
+  #whyEndedBeforeSignOut: Reason | undefined;
   readonly ports: AccountPorts;
   readonly encryption: Encryption;
   readonly phrase: OwnPhrase;
@@ -294,7 +295,13 @@ export class OwnAccount {
     return this.#signOutCount > 0 || this.entry?.isDeleting === true;
   }
 
+  /** Set while a sign-out runs, if the account had ended for this device before it began. */
+  get whyEndedBeforeSignOut(): Reason | undefined {
+    return this.#signOutCount > 0 ? this.#whyEndedBeforeSignOut : undefined;
+  }
+
   async whileSigningOut(work: () => Promise<void>): Promise<void> {
+    if (this.#signOutCount === 0) this.#whyEndedBeforeSignOut = this.whyEnded;
     this.#signOutCount += 1;
     try {
       await work();

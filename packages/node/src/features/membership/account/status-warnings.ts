@@ -31,8 +31,9 @@ const ADD_KEEPER = reason`an admin can ${advice("add-keeper", "add a keeper")}`;
 /** All warnings except `absentFileWarnings`, which must be awaited. */
 export function statusWarnings(parts: AccountParts): Reason[] {
   const { own, joiner } = parts;
-  // The steps of a sign-out would look like a removal, a missing team and a damaged account.
-  if (own.isBeingRemoved) return [];
+  // The steps of a sign-out would look like a removal, a missing team and a damaged account. An earlier end is still
+  // true, and the sign-out may yet be refused.
+  if (own.isBeingRemoved) return own.whyEndedBeforeSignOut ? [own.whyEndedBeforeSignOut] : [];
   const { root, whyClosed, whyEnded } = own;
   const withTeamName = (team: Store): Reason[] =>
     teamWarnings(own, team).map((warning) => reason`${teamName(team)}: ${warning}`);
