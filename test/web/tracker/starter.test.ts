@@ -177,9 +177,13 @@ describeInEngines("the starter", ({ open }) => {
 
   it("Cara deletes her account", async () => {
     const words = await cara.saveWords();
+    const second = await visit(sites.cara);
+    await second.isIn("Flat");
     await cara.open("Account", "Delete my account", "Delete my account");
     await cara.submit("Recovery phrase", words);
     await cara.sees("Create a team, or open an invite link");
+    await second.sees("You are signed out");
+    await second.tab.close();
     await ann.hasMembers("Ann", "Ben");
     await cara.seesNo("Account");
     await cara.tab.close();

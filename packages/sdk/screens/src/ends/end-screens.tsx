@@ -39,8 +39,11 @@ export function UnlessEnded({ isInTeam = false, children }: { isInTeam?: boolean
 function AccountEnded({ end }: { end: AccountEnd }) {
   const { texts } = useScreens();
   const { ended, dismiss } = useJoin();
-  // The teams have ended with the account, so they need no screens of their own afterwards.
-  useEffect(dismiss, [ended, dismiss]);
+  // A deleted team has ended with the account, so it needs no screen of its own afterwards. One that has closed does,
+  // because this screen goes as soon as the other tab has signed out.
+  useEffect(() => {
+    if (ended?.cause === "deleted") dismiss();
+  }, [ended, dismiss]);
   return (
     <>
       <header className="lattice lattice-header lattice-bare">
