@@ -1,6 +1,6 @@
 import type { Problem, TeamInfo } from "@lattice/app";
 import { expect, it } from "vitest";
-import { accountEndOf, teamEndTitle } from "../src/ends/end-titles.ts";
+import { accountEndOf, signOutHintOf, teamEndTitle } from "../src/ends/end-titles.ts";
 
 const flat: TeamInfo = { id: "1", name: "flat", state: "member", role: "writer", isSaved: true };
 
@@ -19,4 +19,11 @@ it.each([
   ["phrase-unsaved", undefined],
 ])("titles an account with the problem %s", (code, title) => {
   expect(accountEndOf({ problems: [{ code, data: {}, text: "", advice: [] } as Problem] })).toBe(title);
+});
+
+it.each([
+  ["account-deleted", "signOutOfDeletedHint"],
+  ["device-removed", "signOutHint"],
+])("explains the sign-out of an account with the problem %s", (code, hint) => {
+  expect(signOutHintOf({ problems: [{ code, data: {}, text: "", advice: [] } as Problem] })).toBe(hint);
 });

@@ -267,6 +267,7 @@ export const german = {
   signOutQuestion: "Abmelden?",
   signOutHint:
     "Das löscht deine Daten aus diesem Browser. Zur Rückkehr brauchst du Passkey, Wörter oder ein anderes Gerät.",
+  signOutOfDeletedHint: "Das löscht deine Daten unwiderruflich aus diesem Browser.",
   deleteAccount: "Mein Konto unwiderruflich löschen",
   deleteAccountQuestion: "Dein Konto löschen?",
   deleteAccountHint:

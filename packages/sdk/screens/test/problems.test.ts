@@ -40,6 +40,8 @@ it.each([
   ["account-not-kept", ["keep-account"], "The server does not have your account"],
   ["account-not-kept", ["retry"], "has not confirmed"],
   ["account-not-kept", [], "does not take all of your account"],
+  ["only-here", ["retry", "force"], "Try again when the server has them"],
+  ["only-here", ["force"], "may be only on this device"],
 ])("words %s with the advice %j", (code, kinds, words) => {
   const advice = kinds.map((kind) => ({ kind, text: kind }));
   const problem = { code, data: { team: "flat" }, text: "raw", advice } as Problem;

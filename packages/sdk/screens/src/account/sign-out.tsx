@@ -1,11 +1,14 @@
+import { useSnapshot } from "@lattice/react";
 import { ActionForm } from "../action-form.tsx";
+import { signOutHintOf } from "../ends/end-titles.ts";
 import { useDialogScreens } from "../use-dialog-screens.ts";
 
 export function SignOut() {
   const { account, texts } = useDialogScreens();
+  const status = useSnapshot(account.status).value;
   return (
     <>
-      <p>{texts.signOutHint}</p>
+      <p>{texts[signOutHintOf(status)]}</p>
       <ActionForm
         button={texts.signOut}
         look="danger"

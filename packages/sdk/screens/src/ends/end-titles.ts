@@ -10,6 +10,13 @@ export function accountEndOf({ problems }: Pick<AccountStatus, "problems">): Acc
   return problems.some(({ code }) => code === "device-removed") ? "deviceRemoved" : undefined;
 }
 
+/** The usual hint says how to return, which nobody can do after a deletion. */
+export function signOutHintOf(
+  status: Pick<AccountStatus, "problems">,
+): "signOutHint" | "signOutOfDeletedHint" {
+  return accountEndOf(status) === "accountDeleted" ? "signOutOfDeletedHint" : "signOutHint";
+}
+
 /** Undefined if the account still has a team that has closed, as after a failure of the node. */
 export function teamEndTitle(
   { id, cause }: EndedTeam,

@@ -171,6 +171,7 @@ export const dialogTexts = {
   signOutQuestion: "Sign out?",
   signOutHint:
     "This deletes your data from this browser. To return, you need your passkey, your words or another device.",
+  signOutOfDeletedHint: "This deletes your data from this browser. You cannot undo this.",
   deleteAccount: "Delete my account",
   deleteAccountQuestion: "Delete your account?",
   deleteAccountHint:

@@ -23,7 +23,10 @@ export const rareProblems = /* @__PURE__ */ table({
     `Only this device lets you into ${data.team}. After signing out, you need a new invite.`,
   "only-owner": ({ data }) =>
     `You are the only owner of ${data.team}. Make somebody else an owner, or delete the team.`,
-  "only-here": "Some changes are only on this device. Try again when the server has them.",
+  "only-here": ({ advises }) =>
+    advises("retry")
+      ? "Some changes are only on this device. Try again when the server has them."
+      : "Some changes may be only on this device.",
   "members-offline":
     "Their last changes, or people who have just joined, may be lost, because not everybody is online.",
   "would-evict": ({ data }) =>
