@@ -292,8 +292,9 @@ describeInEngines("the starter", ({ open }) => {
     await ben.open("Account", "I am no longer in Flat");
     await ben.sees("It may be your last");
     await ben.click("Leave and delete my copy");
-    await ben.isIn("Band");
+    await ben.seesNo("I am no longer in Flat");
     await ben.hasTeams("Band");
+    await ben.isIn("Band");
     await ben.seesNo("Flat");
   });
 
