@@ -79,6 +79,8 @@ describeInEngines("the starter", ({ open }) => {
       await user.join("Ann");
       await until(async () => (await user.all(ROW)).length > 0);
       const { roundCount, bytes, paths } = site.load();
+      // This site has no service worker, so its registration fails.
+      await user.seesNo("ServiceWorker");
       await tab.close();
       expect(roundCount, paths.join()).toBeLessThanOrEqual(4);
       expect(bytes).toBeGreaterThan(300_000);

@@ -13,7 +13,8 @@ const WORKER = "service-worker.js";
 const NOTICES = join(import.meta.dirname, "../dist/notice-worker.js");
 /** A file of its own, because a content security policy may forbid inline scripts. `team.push` looks for its name. */
 const REGISTRATION = "register-service-worker.js";
-const REGISTER = `navigator.serviceWorker?.register(new URL("${WORKER}", document.currentScript.src));\n`;
+/** The page works without the worker, so a failure must not reach its user as an uncaught error. */
+const REGISTER = `navigator.serviceWorker?.register(new URL("${WORKER}", document.currentScript.src)).catch(console.warn);\n`;
 /** Hosts do not serve hidden files, nor their own settings, such as `_headers`. */
 const NOT_KEPT = new RegExp(String.raw`(^|/)\.|^_[^/]*$|^CNAME$|\.map$|^${WORKER}$`);
 
