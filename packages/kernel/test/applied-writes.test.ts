@@ -77,3 +77,11 @@ it("describes one state only once", () => {
   replica.ingest([admission]);
   expect(appliedWrites(log, projection)).not.toBe(first);
 });
+
+it("names the first write of an author that has no effect yet", () => {
+  const early = world.forge(alice, one.intention, { ops: putOps("k", "2", 99) });
+  const next = world.forge(alice, early.intention, { ops: putOps("k", "3", 99) });
+  expect(statesOf(one, two).at(-1)!.waiting!()).toEqual([]);
+  const waiting = statesOf(one, early, next).at(-1)!.waiting!();
+  expect(waiting.map(({ id }) => toHex(id))).toEqual([toHex(early.intention.id)]);
+});

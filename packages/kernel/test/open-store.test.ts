@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { utf8 } from "@lattice/model";
 import { kvstore } from "@lattice/kvstore";
 import { beforeEach, describe, expect, it } from "vitest";
@@ -25,6 +27,16 @@ describe("a store on disk", () => {
     expect(second.state!.digest()).toEqual(digest);
     expect(second.id).toEqual(first.id);
     await second.close();
+  });
+
+  it("is opened, but never created, with create: false", async () => {
+    const options = { directory: join(directory, "notes"), type: kvstore };
+    await expect(openStore({ ...options, create: false })).rejects.toMatchObject({ code: "not-found" });
+    expect(existsSync(options.directory)).toBe(false);
+    const first = await openStore(options);
+    await first.close();
+    await using second = await openStore({ ...options, create: false });
+    expect(second.id).toEqual(first.id);
   });
 
   it("lets other work run while it sends a large state", async () => {

@@ -12,22 +12,28 @@ function program(): string {
   return code!;
 }
 
+/** Each block continues the one before it. */
+function allBlocks(): string {
+  const blocks = readFileSync(join(folder, "README.md"), "utf8").matchAll(/```ts\n([\s\S]*?)```/g);
+  return Array.from(blocks, ([, code]) => code).join("");
+}
+
 it("the README's program has at most 25 lines", () => {
   expect(program().trimEnd().split("\n").length).toBeLessThanOrEqual(25);
 });
 
-it("the README's program runs as shown", () => {
+it("the README's examples run as shown", () => {
   const scratch = temporaryDirectory();
   // Located in the package, so that its imports resolve as for a user.
   const file = join(folder, "test", `readme-${process.pid}.ts`);
   try {
-    writeFileSync(file, program());
+    writeFileSync(file, allBlocks());
     const options = ["--no-warnings", "--conditions=@lattice/source"];
     const { stdout, stderr } = spawnSync(process.execPath, [...options, file, join(scratch, "store")], {
       encoding: "utf8",
     });
     expect(stderr).toBe("");
-    expect(stdout).toBe("hello = world\nhello = world\nhi = from the phone\n");
+    expect(stdout).toBe("hello = world\nhello = world\nhi = from the phone\nhi = from the phone\n");
   } finally {
     rmSync(file, { force: true });
   }

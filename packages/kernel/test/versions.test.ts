@@ -146,7 +146,7 @@ describe("an operation", () => {
     await write(store, "k", "1");
     await expect(write(store, "k", "2")).rejects.toMatchObject({
       code: "failed-precondition",
-      message: expect.stringContaining("needs schema 2 of core:kvstore") as string,
+      message: expect.stringContaining("needs version 2 of core:kvstore") as string,
     });
     expect(await read(store, "k")).toBe("1");
     // Older software still reads everything.

@@ -1,6 +1,7 @@
 export { basisOf, isAboutMembers, recipientsOf } from "./audience.ts";
 export { HeldKeys } from "./held-keys.ts";
 export { keyIn, toSystemOp } from "./key-op.ts";
+export { markKeysOf } from "./mark-keys.ts";
 export { offerIn } from "./offer.ts";
 export { RootCipher } from "./root-cipher.ts";
 export { keyIdIn, StoreKey } from "./store-key.ts";

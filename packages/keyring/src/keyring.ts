@@ -101,9 +101,11 @@ export class Keyring {
     return this.#held.get(id) ?? this.#lost.get(bytesKey(id));
   }
 
+  /** Newest first. */
   all(): StoreKey[] {
     this.#read();
-    return this.#held.all();
+    const offered = this.#offers.flatMap(({ keyId }) => this.#held.get(keyId) ?? []);
+    return [...new Set([...offered, ...this.#held.all()])];
   }
 
   /** Takes the keys of an invite or a recovery key. They outlast a restart only if the device writes the key that is then due. */

@@ -120,6 +120,10 @@ export class RootCipher implements Cipher {
     return this.seal(plain, origin);
   }
 
+  sealIfReady(plain: Uint8Array, origin: Origin): Uint8Array | undefined {
+    return this.keyring.writingKey()?.sealRepeatably(plain, origin);
+  }
+
   reseal(sealed: Uint8Array, plain: Uint8Array, origin: Origin): Uint8Array {
     return this.#keyOf(sealed)!.reseal(sealed, plain, origin);
   }

@@ -16,7 +16,15 @@ import { decrypt, encrypt } from "#primitives";
 import { KEY_BYTES, NONCE_BYTES, OLDER_COUNT_MAX } from "./limits.ts";
 import { TAG_BYTES } from "./primitives/primitives.ts";
 
-type Purpose = "id" | "payload" | "nonce" | "older" | "wrap" | "child" | NonNullable<Origin["purpose"]>;
+type Purpose =
+  | "id"
+  | "payload"
+  | "nonce"
+  | "older"
+  | "wrap"
+  | "child"
+  | "mark"
+  | NonNullable<Origin["purpose"]>;
 
 const NOTHING = new Uint8Array(0);
 const HEAD_BYTES = KEY_BYTES + NONCE_BYTES;
@@ -51,9 +59,13 @@ export class StoreKey {
     return this.#seal(plain, origin, random.bytes(NONCE_BYTES));
   }
 
-  /** Copies of one log must get the same bytes, in however many steps they correct a time. So this nonce follows from the content. */
+  /** Copies of one log must get the same bytes, in however many steps they correct a time. */
   reseal(sealed: Uint8Array, plain: Uint8Array, origin: Origin): Uint8Array {
-    if (equalBytes(this.open(sealed, origin)!, plain)) return sealed;
+    return equalBytes(this.open(sealed, origin)!, plain) ? sealed : this.sealRepeatably(plain, origin);
+  }
+
+  /** The nonce follows from the content, so the same arguments give the same bytes. */
+  sealRepeatably(plain: Uint8Array, origin: Origin): Uint8Array {
     const mac = hmacSha256(this.derive("nonce", bytesOf(origin)), plain);
     return this.#seal(plain, origin, mac.subarray(0, NONCE_BYTES));
   }

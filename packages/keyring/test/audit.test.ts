@@ -11,11 +11,11 @@ import { kvstore } from "@lattice/kvstore";
 import { sha256, utf8 } from "@lattice/model";
 import { NONCE_BYTES, Role } from "@lattice/systemstore";
 import { expect, it } from "vitest";
-import { Device } from "../../../test/harness/stores/device.ts";
+import { StoreHolder } from "../../../test/harness/stores/store-holder.ts";
 import { logOf } from "../../../test/harness/stores/team.ts";
 
 it("gives no verdict on a snapshot until the key of each covered write has come", async () => {
-  const ann = await Device.found("ann", { isEncrypted: true });
+  const ann = await StoreHolder.found("ann", { isEncrypted: true });
   const ben = await ann.admit("ben", Role.ADMIN);
   const notes = await ann.createChild(kvstore, { windowMs: 1_000 });
   const genesis = logOf(notes)[0]!;
@@ -37,7 +37,7 @@ it("gives no verdict on a snapshot until the key of each covered write has come"
 });
 
 it("gives no verdict on a snapshot whose author had not heard that a writer's admission is cut", async () => {
-  const ann = await Device.found("ann", { isEncrypted: true });
+  const ann = await StoreHolder.found("ann", { isEncrypted: true });
   const ben = await ann.admit("ben", Role.ADMIN);
   const cara = await ben.admit("cara");
   const notes = await ben.createChild(kvstore, { windowMs: 1_000 });
@@ -56,7 +56,7 @@ it("gives no verdict on a snapshot whose author had not heard that a writer's ad
 });
 
 it("gives no verdict on a snapshot whose author lacked the key of a writer that has stepped down", async () => {
-  const ann = await Device.found("ann", { isEncrypted: true });
+  const ann = await StoreHolder.found("ann", { isEncrypted: true });
   const ben = await ann.admit("ben");
   const notes = await ann.createChild(kvstore, { windowMs: 1_000 });
   const genesis = logOf(notes)[0]!;
@@ -81,7 +81,7 @@ function audit(store: Store): Promise<string> {
 }
 
 async function switchToSnapshot(
-  { random, clock }: Device,
+  { random, clock }: StoreHolder,
   { from, store }: { from: Store; store: Store },
 ): Promise<void> {
   const parts: Uint8Array[] = [];

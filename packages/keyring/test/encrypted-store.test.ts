@@ -7,7 +7,7 @@ import { Role } from "@lattice/systemstore";
 import { FakeRandom, signerNamed } from "@lattice/testkit";
 import { expect, it, vi } from "vitest";
 import { SEED } from "../../../test/harness/effort.ts";
-import { Device } from "../../../test/harness/stores/device.ts";
+import { StoreHolder } from "../../../test/harness/stores/store-holder.ts";
 import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import { basisOf, keyIn, StoreKey, toSystemOp, wrap } from "../src/index.ts";
 import { OLDER_COUNT_MAX } from "../src/limits.ts";
@@ -15,9 +15,10 @@ import { OLDER_COUNT_MAX } from "../src/limits.ts";
 /** The devices have another seed, or these keys would repeat theirs. */
 const random = new FakeRandom(SEED + 1);
 const HOUR_MS = 3_600_000;
-const found = (): Promise<Device> => Device.found("ann", { isEncrypted: true });
-const bytesOf = (device: Device): Buffer => Buffer.concat(device.all().map(({ body }) => body));
-const keyCount = ({ root }: Device): number => [...root.system.ops()].filter(({ op }) => keyIn(op)).length;
+const found = (): Promise<StoreHolder> => StoreHolder.found("ann", { isEncrypted: true });
+const bytesOf = (device: StoreHolder): Buffer => Buffer.concat(device.all().map(({ body }) => body));
+const keyCount = ({ root }: StoreHolder): number =>
+  [...root.system.ops()].filter(({ op }) => keyIn(op)).length;
 
 it("keeps keys and values out of the log, and reads them after a restart without a state", async () => {
   const ann = await found();
@@ -81,7 +82,7 @@ it("gives neither of two members a key after they were removed at the same time"
   await ann.pull(ben);
   await ann.put("both gone", "3");
   for (const each of [ben, cat, dan]) await each.pull(ann);
-  const seen = (device: Device) => Promise.all(["a", "b", "both gone"].map((key) => device.get(key)));
+  const seen = (device: StoreHolder) => Promise.all(["a", "b", "both gone"].map((key) => device.get(key)));
   expect(await seen(ben)).toEqual(["1", "2", "3"]);
   expect(await seen(cat)).toEqual([undefined, "2", undefined]);
   expect(await seen(dan)).toEqual(["1", undefined, undefined]);
@@ -121,7 +122,7 @@ it("does not pass a key on to a removed member after the log has lost the remova
   const ben = await ann.admit("ben");
   const cat = await ann.admit("cat");
   await ben.pull(ann);
-  const backup = await new Device("ben", ben).open(ann.all()[0]);
+  const backup = await new StoreHolder("ben", ben).open(ann.all()[0]);
   await backup.pull(ben);
   await ann.remove(cat);
   await ann.put("k", "secret");
@@ -169,7 +170,7 @@ it("gives a corrected payload the same bytes, in one step or in two, and keeps o
 });
 
 it("encrypts a write again, with another nonce, when its time is corrected", async () => {
-  const ann = await new Device("ann", { isEncrypted: true }).open();
+  const ann = await new StoreHolder("ann", { isEncrypted: true }).open();
   await ann.put("k", "0");
   ann.clock.jump(HOUR_MS);
   await ann.put("k", "1");
@@ -240,11 +241,11 @@ it("opens its latest write only for its own author, store and purpose, and never
 it("cuts a write under a withheld key, so that the key changes nothing after a removal, and keeps the writes before it", async () => {
   const ann = await found();
   const mal = await ann.admit("mal");
-  const fork = await new Device("mal", mal).open(ann.all()[0]);
+  const fork = await new StoreHolder("mal", mal).open(ann.all()[0]);
   await ann.put("k", "true");
   await Promise.all([mal.pull(ann), fork.pull(ann)]);
   const key = new StoreKey(random.bytes(32), ann.root.genesisHash);
-  const writeLocked = async ({ root, cipher }: Device): Promise<void> => {
+  const writeLocked = async ({ root, cipher }: StoreHolder): Promise<void> => {
     vi.spyOn(cipher.keyring, "writingKey").mockReturnValue(key);
     await root.submit({ writes: [{ key: utf8("k"), value: utf8("false"), supersedes: [] }] });
   };

@@ -151,7 +151,7 @@ it("a device reads with the keys of another identity only while it borrows that"
   const during = forge();
   giveBack();
   forge();
-  expect([cy, dan].map((each) => each.all().map(({ id }) => id))).toEqual([[before, during], [before]]);
+  expect([cy, dan].map((each) => each.all().map(({ id }) => id))).toEqual([[during, before], [before]]);
 });
 
 it("a key that the log has lost still opens, but is not passed on", () => {

@@ -4,14 +4,14 @@ import { weaver } from "@lattice/proto";
 import { PRESENCE_VALUE_BYTES_MAX, type Presence, type PresenceEntry } from "@lattice/store";
 import { kvstore } from "@lattice/kvstore";
 import { describe, expect, it } from "vitest";
-import { Device } from "../../../test/harness/stores/device.ts";
+import { StoreHolder } from "../../../test/harness/stores/store-holder.ts";
 import { hiddenPresence } from "../src/hidden-presence.ts";
 import { recipientOf, RootCipher } from "../src/index.ts";
 
 type Op = weaver.SystemOp["op"];
 
 const origin = { storeId: utf8("store"), author: utf8("ann") as PubKey };
-const found = () => Device.found("ann", { isEncrypted: true });
+const found = () => StoreHolder.found("ann", { isEncrypted: true });
 const failure = (code: string) => expect.objectContaining({ code });
 
 it("seals only under a good key, which it writes once, and only as a member", async () => {

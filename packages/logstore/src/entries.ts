@@ -35,7 +35,8 @@ import { CONTENT_BYTES_MAX } from "./limits.ts";
 export const ENTRIES = "entries";
 
 const HLC_BYTES = 8;
-export const ORDER_KEY_BYTES = HLC_BYTES + PUBKEY_BYTES + 8;
+export const SEQ_AT = HLC_BYTES + PUBKEY_BYTES;
+export const ORDER_KEY_BYTES = SEQ_AT + 8;
 export const FORKED_KEY_BYTES = ORDER_KEY_BYTES + HASH_BYTES;
 
 /** Below all entries, and above all rules. */
@@ -127,16 +128,4 @@ export function decodeEntry(key: Uint8Array, stored: Uint8Array): Entry {
 
 export function authorOfKey(key: Uint8Array): PubKey {
   return key.subarray(HLC_BYTES, HLC_BYTES + PUBKEY_BYTES) as PubKey;
-}
-
-/** Undefined if the op was rejected. */
-export function entryOfOp(table: StateTableReader, op: Op<LogOp>): Entry | undefined {
-  const key = orderKey(op);
-  for (const at of [key, concatBytes(key, op.hash)]) {
-    const stored = table.get(at);
-    if (stored === undefined) continue;
-    const entry = decodeEntry(at, stored);
-    if (compareBytes(entry.hash, op.hash) === 0) return entry;
-  }
-  return undefined;
 }

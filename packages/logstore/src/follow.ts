@@ -1,36 +1,29 @@
 /**
- * The stream `follow`: the requested entries, then new ones in the order of arrival.
+ * The stream `follow`: the feed of `changes` with one event for each entry, and with a choice of where to start.
  *
  * Invariants
- *  1. The follower subscribes to changes before it reads the log, so it misses none.
- *  2. A slow follower gets what it missed from the log of intentions. It gets KIND_GAP only if that is too much or its
- *     position is unknown.
- *  3. Each entry is sent once. For this, the follower remembers the last `SENT_COUNT_MAX` entries read from the state.
- *  4. A resume token marks a complete state: KIND_READY, KIND_GAP and the last entry of a change.
+ *  1. A stream sends each entry once, unless its author has forked or had a write that waited for its key, or this node
+ *     has lacked the entry at a gap.
+ *  2. A token advances only with KIND_READY, KIND_GAP and the last entry of a step, so resuming skips nothing.
+ *  3. A reset of the feed is a KIND_GAP. The new entries still follow it.
  */
-import { bytesKey, LatticeError } from "@lattice/model";
-import type { StateTableReader, StreamContext } from "@lattice/store";
-import { entriesOf, entryOfOp, type Entry } from "./entries.ts";
+import { LatticeError } from "@lattice/model";
+import type { StreamContext } from "@lattice/store";
+import { encodeFeedCursor, Feed } from "@lattice/store/internal/feed";
+import { entriesOf, type Entry } from "./entries.ts";
+import { decodeEntryCursor, LOG } from "./entry-cursor.ts";
+import { EntrySource } from "./entry-source.ts";
+import { cursorOfToken } from "./follow-token.ts";
 import {
-  FollowEvent_Kind,
+  FollowEvent_Kind as Kind,
   type FollowEvent,
   type FollowRequest,
   type LogOp,
 } from "./gen/lattice/logstore/v1/logstore.ts";
-import { MISSED_BYTES_MAX, MISSED_COUNT_MAX, PAGE_COUNT_DEFAULT, SENT_COUNT_MAX } from "./limits.ts";
-import {
-  behind,
-  checkCursor,
-  checkTail,
-  entryMessage,
-  readPage,
-  tailRange,
-  type EntryRange,
-} from "./read-entries.ts";
+import { beforeTwins } from "./progress.ts";
+import { behind, checkTail, tailRange, type EntryRange } from "./read-entries.ts";
 
 type Context = StreamContext<LogOp, Entry>;
-
-const NO_TOKEN = new Uint8Array();
 
 export async function* follow(
   context: Context,
@@ -38,103 +31,47 @@ export async function* follow(
   signal: AbortSignal,
 ): AsyncIterable<FollowEvent> {
   checkFollow(request);
-  const done = new AbortController();
-  try {
-    const changes = context.changes(AbortSignal.any([signal, done.signal]));
-    const follower = new Follower(context);
-    yield* follower.start(request);
-    for await (const change of changes) {
-      if (change.kind === "gap") yield* follower.catchUp(follower.token);
-      else yield* follower.tell(change.events, change.position);
+  const { resume: given, ...options } = startOf(context, request);
+  const source = new EntrySource(context, { ...options, repeatsInReset: false });
+  let token = request.resume.length > 0 ? cursorOfToken(context, source, request.resume) : given;
+  const feed = new Feed(context, source, { resume: token, follow: !request.once });
+  let isReady = false;
+  for await (const { added, isReset, more, resume } of feed.events(signal)) {
+    // A caller that stops within the entries at the start has no place to resume from.
+    if (more && token.length > 0) token = resume;
+    if (isReset) yield { kind: Kind.GAP, resume: added.length === 0 ? resume : token };
+    for (const [index, entry] of added.entries()) {
+      const endsStep = isReady && !more && index === added.length - 1;
+      yield { kind: Kind.ENTRY, entry, resume: endsStep ? resume : token };
     }
-  } finally {
-    done.abort();
+    if (more) continue;
+    token = resume;
+    if (!isReady) yield { kind: Kind.READY, resume };
+    isReady = true;
   }
 }
 
 function checkFollow({ tail, cursor }: FollowRequest): void {
   checkTail(tail);
-  checkCursor(cursor);
   if (tail > 0 && cursor.length > 0) {
     throw new LatticeError("invalid-argument", "use either tail or cursor, not both");
   }
 }
 
-class Follower {
-  readonly #context: Context;
-  readonly #table: StateTableReader;
-  /** Hashes of entries read from the state, which may also arrive as a change. */
-  readonly #sent = new Set<string>();
-  /** Position after the last change that was sent completely. */
-  token: Uint8Array = NO_TOKEN;
-
-  constructor(context: Context) {
-    this.#context = context;
-    this.#table = entriesOf(context.read);
-  }
-
-  *start({ tail, cursor, resume }: FollowRequest): Iterable<FollowEvent> {
-    const position = this.#context.position();
-    if (resume.length > 0) yield* this.catchUp(resume);
-    else if (tail > 0) yield* this.#tellRange(tailRange(this.#table, { reverse: false }, tail));
-    else if (cursor.length > 0) yield* this.#tellRange(behind({ reverse: false }, cursor));
-    this.token = position;
-    yield { kind: FollowEvent_Kind.READY, resume: position };
-  }
-
-  *tell(entries: readonly Entry[], position: Uint8Array): Iterable<FollowEvent> {
-    const news = entries.filter((entry) => !this.#sent.delete(bytesKey(entry.hash)));
-    for (const [index, entry] of news.entries()) {
-      yield entryEvent(entry, index === news.length - 1 ? position : this.token);
-    }
-    this.token = position;
-  }
-
-  /** Sends the entries applied since a position, or KIND_GAP if that is not possible. */
-  *catchUp(since: Uint8Array): Iterable<FollowEvent> {
-    const position = this.#context.position();
-    const missed = this.#missedSince(since);
-    if (missed === undefined) {
-      this.token = position;
-      yield { kind: FollowEvent_Kind.GAP, resume: position };
-      return;
-    }
-    for (const entry of missed) this.#remember(entry);
-    for (const entry of missed) yield entryEvent(entry, since);
-    this.token = position;
-  }
-
-  *#tellRange(range: EntryRange): Iterable<FollowEvent> {
-    for (let cursor: Uint8Array | undefined = NO_TOKEN; cursor !== undefined;) {
-      const page = readPage(this.#table, behind(range, cursor), PAGE_COUNT_DEFAULT);
-      for (const entry of page.entries) this.#remember(entry);
-      for (const entry of page.entries) yield entryEvent(entry, NO_TOKEN);
-      cursor = page.next;
-    }
-  }
-
-  #missedSince(since: Uint8Array): readonly Entry[] | undefined {
-    const ops = this.#context.opsSince(since);
-    if (ops === undefined) return undefined;
-    const missed: Entry[] = [];
-    let count = 0;
-    let bytes = 0;
-    for (const op of ops) {
-      count += 1;
-      bytes += op.payload.content.length;
-      if (count > MISSED_COUNT_MAX || bytes > MISSED_BYTES_MAX) return undefined;
-      const entry = entryOfOp(this.#table, op);
-      if (entry !== undefined && !this.#sent.has(bytesKey(entry.hash))) missed.push(entry);
-    }
-    return missed;
-  }
-
-  #remember(entry: Entry): void {
-    if (this.#sent.size >= SENT_COUNT_MAX) this.#sent.delete(this.#sent.keys().next().value!);
-    this.#sent.add(bytesKey(entry.hash));
-  }
+/** Where a caller without a token starts: with a range of the present entries, or at a cursor of the feed. */
+interface Start {
+  readonly start: EntryRange | undefined;
+  readonly resume: Uint8Array;
+  readonly lastKey?: Uint8Array;
 }
 
-function entryEvent(entry: Entry, resume: Uint8Array): FollowEvent {
-  return { kind: FollowEvent_Kind.ENTRY, entry: entryMessage(entry), resume };
+function startOf({ read }: Context, { tail, cursor, resume }: FollowRequest): Start {
+  const now = { start: undefined, resume: new Uint8Array() };
+  if (resume.length > 0) return now;
+  const table = entriesOf(read);
+  if (tail > 0) return { ...now, start: tailRange(table, { reverse: false }, tail) };
+  const { key, passed } = decodeEntryCursor(cursor);
+  if (passed !== undefined)
+    return { ...now, resume: encodeFeedCursor(LOG.name, beforeTwins(passed, key, table)), lastKey: key };
+  return key.length > 0 ? { ...now, start: behind({ reverse: false }, key) } : now;
 }

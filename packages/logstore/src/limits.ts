@@ -10,8 +10,5 @@ export const PAGE_BYTES_MAX = 3 << 20;
 /** Limited, because the start of a tail is found by walking back from the end. */
 export const TAIL_COUNT_MAX = 100_000;
 
-/** A follower that resumes or was too slow gets up to this much of what it missed, otherwise a gap. */
+/** A follower that resumes from a position of release 0.6 gets a gap if it has missed more writes than this. */
 export const MISSED_COUNT_MAX = 65_536;
-export const MISSED_BYTES_MAX = 16 << 20;
-/** Entries read from the state that a follower remembers, to avoid sending them twice. */
-export const SENT_COUNT_MAX = 65_536;

@@ -5,11 +5,13 @@
  * therefore appear before ones that a reader has already seen.
  */
 import { defineStore, type Op, type StateTx } from "@lattice/store";
+import { changes } from "./changes.ts";
 import { applyAppend, ENTRIES, recreate, undoAppend, type Entry } from "./entries.ts";
 import { follow } from "./follow.ts";
 import { LogStoreClient } from "./gen/lattice/logstore/v1/logstore.client.ts";
 import { LogOp, LogOp1 } from "./gen/lattice/logstore/v1/logstore.ts";
-import { append, count, read } from "./read-entries.ts";
+import { append, count } from "./read-entries.ts";
+import { read } from "./read.ts";
 import { applyRule, isObsolete, retain, retention, ruleText, undoRule, warnOfRule } from "./retention.ts";
 
 /** Code of schema 1 would take a rule for an empty entry. */
@@ -40,5 +42,5 @@ export const logstore = defineStore({
   ],
   commands: { append, retain },
   queries: { read, count, retention },
-  streams: { follow },
+  streams: { follow, changes },
 });

@@ -1,29 +1,14 @@
 import { compareBytes, hlcToMs, LatticeError, readU64be, u64be } from "@lattice/model";
 import type { CommandContext, QueryContext, StateRange, StateTableReader } from "@lattice/store";
-import {
-  authorOfKey,
-  decodeEntry,
-  entriesOf,
-  FORKED_KEY_BYTES,
-  ORDER_KEY_BYTES,
-  type Entry,
-} from "./entries.ts";
+import { authorOfKey, decodeEntry, entriesOf, type Entry } from "./entries.ts";
 import type {
   AppendReply,
   AppendRequest,
   CountReply,
   LogEntry,
   LogOp,
-  ReadReply,
-  ReadRequest,
 } from "./gen/lattice/logstore/v1/logstore.ts";
-import {
-  CONTENT_BYTES_MAX,
-  PAGE_BYTES_MAX,
-  PAGE_COUNT_DEFAULT,
-  PAGE_COUNT_MAX,
-  TAIL_COUNT_MAX,
-} from "./limits.ts";
+import { CONTENT_BYTES_MAX, PAGE_BYTES_MAX, TAIL_COUNT_MAX } from "./limits.ts";
 
 export async function append(context: CommandContext<LogOp>, request: AppendRequest): Promise<AppendReply> {
   const { content } = request;
@@ -41,17 +26,6 @@ export function count(context: QueryContext<LogOp>): CountReply {
   return { count: BigInt(entriesOf(context.read).count()) };
 }
 
-export function read(context: QueryContext<LogOp>, request: ReadRequest): ReadReply {
-  const { tail, cursor, reverse, limit } = request;
-  checkTail(tail);
-  checkCursor(cursor);
-  const table = entriesOf(context.read);
-  const within = { ...tailRange(table, timeRange(request.fromMs, request.toMs), tail), reverse };
-  const countMax = limit === 0 ? PAGE_COUNT_DEFAULT : Math.min(limit, PAGE_COUNT_MAX);
-  const { entries, next } = readPage(table, behind(within, cursor), countMax);
-  return { entries: entries.map(entryMessage), next: next ?? new Uint8Array() };
-}
-
 export function checkTail(tail: number): void {
   if (tail > TAIL_COUNT_MAX) {
     throw new LatticeError(
@@ -59,11 +33,6 @@ export function checkTail(tail: number): void {
       `the tail is ${tail} long; the maximum is ${TAIL_COUNT_MAX}: use a time or a cursor`,
     );
   }
-}
-
-export function checkCursor(cursor: Uint8Array): void {
-  if (cursor.length === 0 || cursor.length === ORDER_KEY_BYTES || cursor.length === FORKED_KEY_BYTES) return;
-  throw new LatticeError("invalid-argument", "invalid cursor; pass an entry's `cursor`, or `next`");
 }
 
 /** The upper bound is exclusive. */
@@ -75,7 +44,7 @@ export interface EntryRange {
 }
 
 /** 0 means no bound. */
-function timeRange(fromMs: bigint, toMs: bigint): EntryRange {
+export function timeRange(fromMs: bigint, toMs: bigint): EntryRange {
   return {
     ...(fromMs === 0n ? {} : { gte: timeKey(fromMs) }),
     ...(toMs === 0n ? {} : { lt: timeKey(toMs) }),
@@ -107,6 +76,19 @@ export function behind(range: EntryRange, cursor: Uint8Array): EntryRange {
   return { gt: cursor, ...(lt === undefined ? {} : { lt }), reverse };
 }
 
+/** Both ranges must be forward, and have no `gt`. */
+export function overlap(a: EntryRange, b: EntryRange): EntryRange {
+  const gte = [a.gte, b.gte]
+    .filter((key) => key !== undefined)
+    .sort(compareBytes)
+    .at(-1);
+  const lt = [a.lt, b.lt]
+    .filter((key) => key !== undefined)
+    .sort(compareBytes)
+    .at(0);
+  return { ...(gte && { gte }), ...(lt && { lt }), reverse: false };
+}
+
 function isEmpty({ gte, gt, lt }: EntryRange): boolean {
   const lower = gte ?? gt;
   return lower !== undefined && lt !== undefined && compareBytes(lower, lt) >= 0;
@@ -130,7 +112,12 @@ export function readPage(table: StateTableReader, range: EntryRange, countMax: n
   return { entries, next: undefined };
 }
 
-export function entryMessage({ key, hash, content }: Entry): LogEntry {
+export function entryMessage({ key, hash, content }: Entry, cursor: Uint8Array): LogEntry {
   const timeMs = BigInt(hlcToMs(readU64be(key)));
-  return { content, timeMs, author: authorOfKey(key), hash, cursor: key };
+  return { content, timeMs, author: authorOfKey(key), hash, cursor };
+}
+
+/** A cursor grows with the number of devices, so it counts towards the size of a page. */
+export function messageBytes({ content, author, hash, cursor }: LogEntry): number {
+  return content.length + author.length + hash.length + cursor.length;
 }

@@ -90,6 +90,11 @@ export function isObsolete({ key }: StateRow, read: StateReader): boolean {
   return compareBytes(key, firstKept.get(read)!) < 0;
 }
 
+/** The latest rule always stays, even one that keeps all entries. */
+export function hasHadRule(read: StateReader): boolean {
+  return latestRule(read) !== undefined;
+}
+
 export function warnOfRule(read: StateReader, warn: (text: string) => void): void {
   const rule = latestRule(read);
   if (rule !== undefined && rule.last + rule.days > 0)

@@ -1,4 +1,5 @@
 import { utf8 } from "@lattice/model";
+import type { StoreMethod } from "@lattice/store";
 import { describeStore } from "@lattice/testkit";
 import fc from "fast-check";
 import { CONTENT_BYTES_MAX, logstore } from "@lattice/logstore";
@@ -12,7 +13,19 @@ const content = fc.oneof(
 const rule = fc.constantFrom({ last: 1 }, { last: 2 }, { days: 1 }, {}, { last: 1, days: 1 });
 const entry = fc.record({ content });
 
-describeStore(logstore, {
+/** The suite expects endless streams, so no request may ask for an end. */
+function endless(method: StoreMethod): StoreMethod {
+  if (method.kind !== "stream") return method;
+  return {
+    ...method,
+    run: (context, request, signal) => method.run(context, { ...request, follow: true, once: false }, signal),
+  };
+}
+
+const methods = new Map(Array.from(logstore.methods, ([name, method]) => [name, endless(method)]));
+const endlessLog: typeof logstore = { ...logstore, methods };
+
+describeStore(endlessLog, {
   runs: effort(20, 60),
   ops: fc.oneof(entry, entry, entry, fc.record({ keep: rule })),
   requests: { retain: rule },

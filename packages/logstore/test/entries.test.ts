@@ -22,7 +22,6 @@ describe("append", () => {
     expect(entries.map((entry) => entry.timeMs)).toEqual([7n, 7n]);
     expect(toHex(entries[0]!.author)).toBe(toHex(alice.author));
     expect(toHex(entries[0]!.hash)).toBe(toHex(hash));
-    expect(entries[0]!.cursor).toHaveLength(48);
   });
 
   it("accepts up to 512 KiB, including an empty entry", async () => {

@@ -84,7 +84,41 @@ describe("follow", () => {
     expect(await again.take(3)).toEqual(["earlier by its time", "later", "ready"]);
   });
 
-  it("reports a gap if the token is from another node", async () => {
+  it("resumes on another device, and can end when it has caught up", async () => {
+    const alice = await withEntries(1);
+    const following = new Following(alice);
+    await following.take(1);
+    const bob = replica("bob");
+    await append(bob, "late");
+    bob.pull(alice);
+    const kinds = [];
+    for await (const { kind } of bob.methods.follow({ resume: following.token, once: true }))
+      kinds.push(kind);
+    expect(kinds).toEqual([Kind.ENTRY, Kind.READY]);
+  });
+
+  it("resumes from a position, which is the token of release 0.6", async () => {
+    const alice = replica("alice", 10);
+    await append(alice, "told");
+    const resume = alice.position();
+    const bob = replica("bob", 5);
+    await append(bob, "late");
+    alice.pull(bob);
+    await append(alice, "later");
+    expect(await new Following(alice, { resume }).take(3)).toEqual(["late", "later", "ready"]);
+  });
+
+  it("still sends the new entries after the gap of a cut", async () => {
+    const alice = await withEntries(2);
+    const following = new Following(alice);
+    await following.take(1);
+    alice.reapply([{ id: alice.log.at(-1)!.op.id, role: "cut" }]);
+    await append(alice, "new");
+    const again = new Following(alice, { resume: following.token });
+    expect(await again.take(3)).toEqual(["gap", "new", "ready"]);
+  });
+
+  it("reports a gap if the token is a position of another node", async () => {
     const following = new Following(await withEntries(3), { resume: new Uint8Array(16).fill(9) });
     expect(await following.take(2)).toEqual(["gap", "ready"]);
   });

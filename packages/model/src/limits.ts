@@ -12,3 +12,5 @@ export const FUTURE_MS_MAX = 5 * 60 * 1000;
 export const BATCH_COUNT_MAX = 1024;
 export const BATCH_BYTES_MAX = 1 << 20;
 export const FRAME_BYTES_MAX = 4 << 20;
+/** Largest frame of an export file. A batch has at most 2 MiB of intentions. */
+export const EXPORT_FRAME_BYTES_MAX = 4 << 20;

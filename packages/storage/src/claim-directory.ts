@@ -5,7 +5,7 @@ import { advice, isOutOfRoom, LatticeError, reason, systemErrorName, type Reason
 import { makeDirectory, removeEmpty } from "./durable-files.ts";
 import { IGNORE_FILE, ignoreIfEmpty } from "./ignore-file.ts";
 import { acquireLock } from "./lock-file.ts";
-import { refuseNetworkDisk } from "./network-disk.ts";
+import { refuseNetworkDisk } from "./mounts/network-disk.ts";
 
 export interface ClaimOptions {
   readonly directory: string;
@@ -19,6 +19,8 @@ export interface ClaimOptions {
 
 /** A directory that this process owns. */
 export interface ClaimedDirectory {
+  /** False once the directory is gone, or another one is at its path. */
+  isInPlace(): boolean;
   /** Keeps everything that the owner has created. */
   keep(): void;
   /** Releases the directory, and removes the owner's files unless `keep` was called. Can be called twice. */
@@ -62,7 +64,7 @@ export function claimDirectory(options: ClaimOptions): ClaimedDirectory {
         throw directoryError(error, {
           directory,
           purpose,
-          whatToDo: advice("usable-directory", "choose another one"),
+          whatToDo: advice("other-directory", "choose another one"),
         });
       }
     }
@@ -94,6 +96,7 @@ function claim({ lock, contents, ...options }: ClaimOptions, made: readonly stri
   const added = [...contents, IGNORE_FILE].filter((name) => !found.has(stemOf(name)));
   let isKept = false;
   const claimed: ClaimedDirectory = {
+    isInPlace: () => locked.isInPlace(),
     keep: () => {
       isKept = true;
     },

@@ -16,5 +16,6 @@ export type { LmdbStorage, LmdbStorageOptions } from "./lmdb/lmdb-storage-option
 export { makeDirectory, renameDurably, replaceFile, writePrivateFile } from "./durable-files.ts";
 export { IGNORE_FILE, ignoreIfEmpty } from "./ignore-file.ts";
 export { syncInBackground } from "./lmdb/journal/sync-in-background.ts";
+export { refuseMissingMount } from "./mounts/missing-mount.ts";
 export { realPath } from "./real-path.ts";
 export { copyFiles as copyLmdbFiles } from "./lmdb/copy-files.ts";

@@ -66,6 +66,15 @@ export interface ValuePlace {
   readonly field: string;
 }
 
+/** A value in an operation, as `Circle.seal` has returned it. */
+export interface SealedValue {
+  readonly circleId: Uint8Array;
+  readonly sealed: Uint8Array;
+}
+
+/** Returns the sealed values of an operation, which may be invalid. */
+export type SealedValuesOf<Payload> = (payload: Payload) => SealedValue[];
+
 export interface KeyHolder {
   readonly key: PubKey;
   readonly person: PubKey;

@@ -20,6 +20,8 @@ export interface QueryContext<Payload> {
   readonly hasWindow?: boolean;
   /** Absent in a cluster, and in a state of the past. */
   readonly log?: LogReader | undefined;
+  /** For cursors that work on every node. Absent in a cluster, where positions do that. */
+  readonly appliedWrites?: () => AppliedWrites;
   /** Returns a value in memory that matches the state now. Do not change it, and do not keep it across an `await`. */
   readonly cached: <Value>(cache: Cache<Payload, Value>) => Value;
   /** A method that only sets presence is a query, so readers may call it too. */
@@ -54,6 +56,8 @@ export interface CommandContext<Payload> extends QueryContext<Payload> {
   readonly role: AuthorRole | "reader";
   /** The first key of this node's person. Absent in a cluster. */
   readonly person?: PubKey | undefined;
+  /** The schema of the store, as `schemaOf` gets it for a write of this command. Default: the newest of the type. */
+  readonly schema?: number | undefined;
   /** Resolves when the operation is on disk. In a pipeline, it resolves at once and the reply waits for the disk. */
   readonly submit: (payload: Payload) => Promise<Submitted>;
   /**
@@ -91,6 +95,8 @@ export interface AppliedWrites {
    * Revocations, forks and late keys change it. It may also change without need.
    */
   readonly pastDigest: Uint8Array;
+  /** Each author's first write that has no effect yet, because its key is missing or its schema is not agreed. */
+  readonly waiting?: () => readonly { readonly author: PubKey; readonly id: IntentionId }[];
   /** The clock of the write at this place of the author's chain. Undefined if the log lacks it, or the author has forked. */
   readonly clockAt: (author: PubKey, seq: number) => bigint | undefined;
   /**
@@ -114,8 +120,8 @@ export interface StreamContext<Payload, Event> extends QueryContext<Payload> {
    * consumer, then replaces them with one gap.
    */
   readonly changes: (signal: AbortSignal) => AsyncIterable<Change<Event> | Gap>;
-  /** For cursors that work on every node. Absent in a cluster, where positions do that. */
-  readonly appliedWrites?: () => AppliedWrites;
+  /** Whether the state cannot be read at this moment, although a change has just come. A gap follows when it can. */
+  readonly isRebuilding?: () => boolean;
   /** Resolves after this time, or when the stream ends. It is for limiting a rate. Absent in a host without timers. */
   readonly rest?: (ms: number) => Promise<void>;
 }

@@ -11,6 +11,7 @@
 import type { IMessageType } from "@protobuf-ts/runtime";
 import type { MethodInfo } from "@protobuf-ts/runtime-rpc";
 import { checkOptions, LatticeError, type OptionRules } from "@lattice/model";
+import type { SealedValuesOf } from "./circles.ts";
 import type { Contest } from "./contest.ts";
 import type { CommandContext, QueryContext, StreamContext } from "./context.ts";
 import {
@@ -53,6 +54,12 @@ type PartialField<T> = T extends Uint8Array | { oneofKind: string | undefined }
       ? PartialReply<T>
       : T;
 
+/** What `apply` always knows about an operation. */
+interface Judged {
+  readonly role: AuthorRole;
+  readonly schema: number;
+}
+
 export interface StoreDefinition<Client, Payload extends object, Event> extends PruningHooks<Payload> {
   /** `namespace:name`, such as `example:counter`. */
   readonly type: string;
@@ -63,11 +70,14 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
   readonly schema: number;
   /**
    * Returns the oldest schema that understands this operation. Default: `schema`, which makes older code wait
-   * for an update after any write by newer code.
+   * for an update after any write by newer code. `storeSchema` is the highest that this node may write in: that of the
+   * store, or `schema` for its only member. Return it if the rules of `apply` depend on `op.schema`.
    */
-  readonly schemaOf?: (payload: Payload) => number;
+  readonly schemaOf?: (payload: Payload, storeSchema: number) => number;
   /** The schema of new stores, if older code must be able to join them. It needs `schemaOf`. Default: `schema`. */
   readonly firstSchema?: number;
+  /** Set by `previous` of a JSON type: the schema of its first version. */
+  readonly oldestSchema?: number;
   /**
    * Version of the rows that `apply` writes, from 1 (the default). Raise it when they change, and every node
    * rebuilds its state.
@@ -126,12 +136,14 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
   readonly beforeRecreate?: () => Promise<unknown>;
   /** Loads the code that merges the data of a team's root into its data child. Only keys and tables have it. */
   readonly loadMove?: () => Promise<PlanMove<Payload>>;
+  /** Loads the code that finds the values of circles in an operation. Only tables have it. */
+  readonly loadSealedValues?: () => Promise<SealedValuesOf<Payload>>;
   /**
    * Applies an operation and returns events for streams. Must be synchronous and deterministic: use only `tx`
    * and `op`, no clock, randomness or I/O. Every causally consistent order of the same operations must give
    * the same state. Throw `Refusal` to reject one.
    */
-  apply(tx: StateTx, op: Op<Payload> & Seeing & { readonly role: AuthorRole }): readonly Event[];
+  apply(tx: StateTx, op: Op<Payload> & Seeing & Judged): readonly Event[];
   /**
    * Whether its author may write this operation. If not, it is cut: see `applyCut`. The answer may depend only on `op`, whose
    * payload nobody has checked, and it must not throw. A cluster has no people, and does not ask.
@@ -181,7 +193,7 @@ export interface StoreDefinition<Client, Payload extends object, Event> extends 
    * Says what an operation does, for lists of activity: one effect for each thing that it changes. Without it, every
    * operation shows as "made a change".
    */
-  readonly describe?: (payload: Payload) => readonly Effect[];
+  readonly describe?: (payload: Payload, schema: number) => readonly Effect[];
 }
 
 /** Larger numbers in an operation are protocol levels of the store, not schemas of its type. */
@@ -192,6 +204,7 @@ const DEFINITION_RULES: OptionRules<StoreDefinition<unknown, object, unknown>> =
   type: "string",
   schema: "number",
   firstSchema: "number?",
+  oldestSchema: "number?",
   layout: "number?",
   service: "function",
   payload: "object",
@@ -215,6 +228,7 @@ const DEFINITION_RULES: OptionRules<StoreDefinition<unknown, object, unknown>> =
   notRecreated: "function?",
   beforeRecreate: "function?",
   loadMove: "function?",
+  loadSealedValues: "function?",
   allows: "function?",
   applyCut: "function?",
   explain: "function?",
@@ -244,7 +258,7 @@ export function defineStore<Client, Payload extends object, Event>(
   if (!Number.isInteger(layout) || layout < 1) {
     throw new LatticeError("invalid-argument", `layout of ${type} must be a whole number from 1 up`);
   }
-  const { firstSchema = schema } = definition;
+  const { firstSchema = schema, describe } = definition;
   if (!Number.isInteger(firstSchema) || firstSchema < 1 || firstSchema > schema) {
     throw new LatticeError(
       "invalid-argument",
@@ -257,8 +271,9 @@ export function defineStore<Client, Payload extends object, Event>(
   const defined: StoreType<Client> = {
     type,
     schema,
-    schemaOf,
+    schemaOf: schemaOf && ((op, storeSchema = schema) => schemaOf(op, Math.min(storeSchema, schema))),
     firstSchema,
+    oldestSchema: definition.oldestSchema,
     replaceIds: definition.replaceIds,
     layout,
     layoutOf: definition.layoutOf,
@@ -277,18 +292,21 @@ export function defineStore<Client, Payload extends object, Event>(
     notRecreated: definition.notRecreated,
     beforeRecreate: definition.beforeRecreate,
     loadMove: definition.loadMove,
+    loadSealedValues: definition.loadSealedValues,
     // Only a type with `tracksSeen` gets `hasSeen`. Adding a stand-in to every operation would slow all other types down.
     apply: (tx, op) =>
       definition.apply(
         tx,
-        (hasRole(op) ? op : { ...op, role: "writer" }) as Op<any> & Seeing & { role: AuthorRole },
+        (isJudged(op) ? op : { ...op, role: op.role ?? "writer", schema: op.schema ?? schema }) as Op<any> &
+          Seeing &
+          Judged,
       ),
     allows: definition.allows,
     applyCut: applyCut as StoreType["applyCut"],
     undo: definition.undo,
     methods,
     explain: definition.explain,
-    describe: definition.describe,
+    describe: describe && ((op, opSchema = schema) => describe(op, opSchema)),
     idsInState: definition.idsInState,
     asksSeen: definition.asksSeen,
     isObsolete: definition.isObsolete,
@@ -298,8 +316,8 @@ export function defineStore<Client, Payload extends object, Event>(
   return branded(defined);
 }
 
-function hasRole(op: Op<any>): op is Op<any> & { readonly role: AuthorRole } {
-  return op.role !== undefined;
+function isJudged(op: Op<any>): boolean {
+  return op.role !== undefined && op.schema !== undefined;
 }
 
 /** A definition that no compiler has checked may leave out a kind of method. */

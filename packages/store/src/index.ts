@@ -35,6 +35,7 @@ export type { JsonQueries, QueriesOf } from "./json/json-queries.ts";
 export type { JsonClient } from "./json/json-service.ts";
 export type { JsonState, JsonStateReader } from "./json/json-state.ts";
 export { defineOrderedStore } from "./json/ordered/define-ordered-store.ts";
+export { typesAmong } from "./json/types-among.ts";
 export { mayCall, neededRole, type MemberRole } from "./method-role.ts";
 export {
   checkingRequests,
@@ -68,3 +69,4 @@ export {
   type StateTx,
 } from "./state.ts";
 export { isStoreType, type StoreMethod, type StoreType, type TeamCopy } from "./store-type.ts";
+export { ORDERED_LAYOUT_BASE } from "./ordering.ts";

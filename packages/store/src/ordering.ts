@@ -7,12 +7,21 @@ import type { StateReader, StateTx } from "./state.ts";
  */
 export interface Ordering {
   /**
-   * Must run before each transaction with an `apply` or `undo` commits, unless the operation `isFinal`. An exception of the
-   * reducer refuses only its own operation. `onFault` gets those that are no `Refusal`. Returns how many operations it
-   * has applied.
+   * Must run between an `apply` or `undo` and the next read, unless the operation `isFinal`. An exception of the reducer
+   * refuses only its own operation. `onFault` gets those that are not a `Refusal`. Returns true if the budget has run out
+   * first. The state then must not be read until a later call returns false, but `apply` and `undo` may run.
    */
-  readonly settle: (tx: StateTx, onFault?: (error: unknown) => void) => number;
+  readonly settle: (tx: StateTx, onFault?: (error: unknown) => void, budget?: ReplayBudget) => boolean;
   /** Whether the reducer refuses this operation at present. It is not poison, because the verdict can change. */
   readonly isRefused: (read: StateReader, id: IntentionId) => boolean;
   readonly refusedCount: (read: StateReader) => number;
 }
+
+/** Limits the work of one `settle`. */
+export interface ReplayBudget {
+  readonly isSpent: boolean;
+  spendOnRow(bytes: number): void;
+}
+
+/** Is added to the layout of an ordered type, so that nodes rebuild the state of a type that becomes ordered. */
+export const ORDERED_LAYOUT_BASE = 1000;

@@ -61,4 +61,6 @@ export interface RestoredItem {
   readonly keepsLaterChange?: boolean;
   /** Only with `unchanged`: it differs, but stays as it is, because it is in a circle that the task cannot open or does not name. */
   readonly isSealed?: boolean;
+  /** Only with `unchanged`: it stays deleted with its parent, which the task does not restore. */
+  readonly isHidden?: boolean;
 }

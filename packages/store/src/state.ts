@@ -41,6 +41,8 @@ export interface Op<Payload> extends Partial<Seeing> {
   readonly author: PubKey;
   readonly seq: number;
   readonly timestamp: Hlc;
+  /** The schema that the operation was written in. Default: the newest of the type. */
+  readonly schema?: number | undefined;
   /** Its author's role when it wrote the operation, equal on all nodes. Only `apply` gets it. */
   readonly role?: AuthorRole | undefined;
   /** The layout in which `apply` and `applyCut` must write. Only a type with `layoutOf` gets it, and not in a cluster. */

@@ -5,6 +5,7 @@
 import type { IMessageType } from "@protobuf-ts/runtime";
 import type { MethodInfo, ServiceInfo } from "@protobuf-ts/runtime-rpc";
 import type { IntentionId } from "@lattice/model";
+import type { SealedValuesOf } from "./circles.ts";
 import type { Contest } from "./contest.ts";
 import type { CommandContext, QueryContext, StreamContext } from "./context.ts";
 import type { Effect } from "./effect.ts";
@@ -46,9 +47,10 @@ export interface StoreType<Client = unknown> extends PruningHooks<any> {
   readonly type: string;
   readonly schema: number;
   /** Undefined if every operation needs `schema`, as in types made by older copies of this package. */
-  readonly schemaOf?: ((payload: any) => number) | undefined;
+  readonly schemaOf?: ((payload: any, storeSchema?: number) => number) | undefined;
   /** Default: `schema`. */
   readonly firstSchema?: number | undefined;
+  readonly oldestSchema?: number | undefined;
   /** Default: 1. */
   readonly layout?: number | undefined;
   readonly layoutOf?: ((schema: number) => number) | undefined;
@@ -65,6 +67,10 @@ export interface StoreType<Client = unknown> extends PruningHooks<any> {
   /** If true, each operation for `apply` must have `person`, except in a cluster. */
   readonly tracksPeople?: boolean | undefined;
   readonly ordering?: Ordering | undefined;
+  /** Yields all that a state shows, in a form that does not depend on its layout. Members with different layouts compare that. */
+  readonly results?: ((read: StateReader) => Iterable<Uint8Array>) | undefined;
+  /** Yields some of what a state shows. Members with one version must give equal answers to equal questions. */
+  readonly samples?: ((read: StateReader) => Iterable<Sample>) | undefined;
   readonly recreate?:
     | ((
         read: StateReader,
@@ -77,6 +83,7 @@ export interface StoreType<Client = unknown> extends PruningHooks<any> {
   readonly notRecreated?: ((read: StateReader) => string | undefined) | undefined;
   readonly beforeRecreate?: (() => Promise<unknown>) | undefined;
   readonly loadMove?: (() => Promise<PlanMove<any>>) | undefined;
+  readonly loadSealedValues?: (() => Promise<SealedValuesOf<any>>) | undefined;
   /** An operation without a role counts as a writer's. */
   apply(tx: StateTx, op: Op<any>): readonly unknown[];
   readonly allows?: ((op: Op<any> & Authority) => boolean) | undefined;
@@ -85,8 +92,22 @@ export interface StoreType<Client = unknown> extends PruningHooks<any> {
   /** Methods by camelCase name, such as `put`. */
   readonly methods: ReadonlyMap<string, StoreMethod>;
   readonly explain?: ((context: QueryContext<any>, subject: Uint8Array) => Contest) | undefined;
-  readonly describe?: ((payload: any) => readonly Effect[]) | undefined;
+  readonly describe?: ((payload: any, schema?: number) => readonly Effect[]) | undefined;
   readonly client?: Client;
+  /** Set by the code that loads the type from a file or a bundle. */
+  readonly build?: TypeBuild | undefined;
+}
+
+export interface Sample {
+  readonly question: string;
+  readonly answer: string;
+}
+
+/** Identifies the code of a type. A store checks the results of earlier writes when that changes. */
+interface TypeBuild {
+  readonly id: string;
+  /** Whether a development server has made it. A store of one person then accepts new results by itself. */
+  readonly isInDevelopment?: boolean;
 }
 
 /**

@@ -72,9 +72,11 @@ export async function copyStore<Client>(
         );
       const refusal = judgePeer(store, peer);
       if (refusal !== undefined && refusal !== "stranger") throw refusalError(refusal, "this copy", peer);
-      await runSession(store, link, { peer, mode: "copy" });
+      const { difference } = await runSession(store, link, { peer, mode: "copy" });
       if (!store.roster.can(store.author, "read")) throw refusalError("stranger", "the peer", store.author);
       copy.finish();
+      // The copy is complete, so that a peer's claim cannot keep it from opening.
+      if (difference !== undefined) throw difference;
       return store;
     } catch (error) {
       await store.close();

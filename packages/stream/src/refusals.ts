@@ -49,7 +49,7 @@ export function refusalError(refusal: Refusal, by: "this copy" | "the peer", key
   switch (refusal) {
     case "stranger":
       return denied(
-        `${by} does not know ${who} as a member: admit it, or first sync ${by} with a member that knows it`,
+        `${by} does not know ${who} as a member: admit it, or first sync ${by} with a member that knows it; a copy that knows no such member can catch up with copyStore`,
       );
     case "removed":
       return denied(`${by} says that ${who} was removed from the store: an admin can admit it again`);

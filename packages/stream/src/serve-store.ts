@@ -28,8 +28,8 @@ export async function serveStore(store: Store, stream: ByteStream, ...surplus: [
     const { peer, binding } = await link.proofWithin(PROOF_WAIT_MS, () => awaitProof(link));
     known = { peer: idText(peer) };
     await welcome(store, link, { peer, binding });
-    await runSession(store, link, { peer, mode: "serve" });
-    return known;
+    const { difference } = await runSession(store, link, { peer, mode: "serve" });
+    return { ...known, ...(difference && { error: difference }) };
   } catch (error) {
     const failure = LatticeError.from(error);
     return { ...known, error: failure.code === "closed" && store.isOpen ? link.error : failure };

@@ -34,8 +34,8 @@ export interface Synced {
 /**
  * Syncs a store with the copy that `serveStore` serves at the other end of a stream, and closes the stream. Throws
  * `permission-denied` unless each copy knows the other's author as a member, `unavailable` if the stream ends
- * early, and `failed-precondition` if a wrong clock has kept writes back. What has arrived stays,
- * so the next call continues from there.
+ * early, and `failed-precondition` if a wrong clock has kept writes back, or if the code of the two copies gives the same
+ * writes different results. What has arrived stays, so the next call continues from there.
  */
 export async function syncStore(
   store: Store,
@@ -54,7 +54,9 @@ export async function syncStore(
         "failed-precondition",
         "the peer has another store: make a copy of it with copyStore, before any openStore in that directory",
       );
-    const result = await runSession(store, link, { peer, mode: options.live === true ? "live" : "once" });
+    const mode = options.live === true ? "live" : "once";
+    const { difference, ...result } = await runSession(store, link, { peer, mode });
+    if (difference !== undefined) throw difference;
     return { peer: idText(peer), ...result };
   });
 }

@@ -2,7 +2,13 @@ export { changesIn, makeAppeal, sponsorIn, verifyAppeal } from "./appeal.ts";
 export { JOIN_PROTOCOL, SYNC_PROTOCOL, type SyncChannel } from "./channel.ts";
 export type { PeerSoftware, SessionExtension, SessionPort } from "./extension.ts";
 export { addresses } from "./extensions/addresses.ts";
-export { digests, peerDigest, type PeerDigest } from "./extensions/digests.ts";
+export {
+  digests,
+  judgeDigest,
+  peerDigest,
+  type DigestVerdict,
+  type PeerDigest,
+} from "./extensions/digests.ts";
 export { SnapshotExtension, type ArchiveServer } from "./extensions/snapshots.ts";
 export { PresenceExtension } from "./extensions/presence.ts";
 export {

@@ -4,5 +4,5 @@ import type { Wording } from "@lattice/model";
 export const REFUSAL_WORDING: Wording = {
   unarchive: 'run "store unarchive"',
   "invite-to-copy": "an invite to a copy (store copy)",
-  "delete-copy": '"store delete"',
+  "delete-store": 'run "store delete"',
 };

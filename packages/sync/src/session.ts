@@ -377,7 +377,10 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
         if (this.isClosed) return;
         for (const extension of this.#active)
           if (extension.screen && (!(await extension.screen(frame.batch)) || this.isClosed)) return;
-        return this.#intake.receive(offered);
+        await this.#intake.receive(offered);
+        // The batches of a merge often lie in a buffer, and would otherwise all be taken in one turn.
+        if (this.store.state?.isDeferring === true) await this.store.turn();
+        return;
       }
       case "drained":
         return this.#opening.receiveDrained();
@@ -437,6 +440,8 @@ export class SyncSession<Given extends SharedStore = Store> implements SessionPo
   }
 
   async #onFingerprint({ fingerprint, reply: isQuestion, timeMs }: sync.Fingerprint): Promise<void> {
+    // A fingerprint follows all that the peer had to send, and the sync may count as done after it.
+    this.#options.store.state?.endDeferral();
     if (!isQuestion) this.#hearTime(timeMs);
     if (isQuestion) this.#outbox.sayFingerprint({ reply: false });
     if (!this.isLive) return;

@@ -8,6 +8,7 @@
  */
 import { compareBytes, type IntentionId } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
+import { VoidReason } from "./void-reasons.ts";
 
 /** Numbers from here on are levels, not schemas. */
 export const LEVEL_BASE = 2 ** 30;
@@ -36,6 +37,14 @@ export function isLevel(schema: number): boolean {
 /** With `level`, whether it raises the store to that or higher. */
 export function isPeopleRaise({ op }: weaver.SystemOp, level = PEOPLE_LEVEL): boolean {
   return op.oneofKind === "setSchema" && op.setSchema.schema >= LEVEL_BASE + level;
+}
+
+/** Returns the schema whose changes a folded op accepts, or 0. The op need not raise it, but must be an admin's. */
+export function schemaAcceptedBy(folded: { readonly op: weaver.SystemOp; readonly void: string }): number {
+  const { op } = folded.op;
+  if (op.oneofKind !== "setSchema" || op.setSchema.acceptsChanges !== true) return 0;
+  const isByAdmin = folded.void === "" || folded.void === VoidReason.schemaNotHigher;
+  return isByAdmin && !isLevel(op.setSchema.schema) ? op.setSchema.schema : 0;
 }
 
 /** Returns the schema or level that is agreed for an op with this `schema` and id. */

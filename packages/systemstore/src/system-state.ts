@@ -11,7 +11,7 @@ import {
 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import type { StateReader } from "@lattice/store";
-import { agreedNow, LEVEL_BASE } from "./agreed.ts";
+import { agreedNow, LEVEL_BASE, schemaAcceptedBy } from "./agreed.ts";
 import type { SystemOpAt } from "./apply-op.ts";
 import { isCircleNoteRow } from "./circle-rows.ts";
 import { KeyKind } from "./people/consent.ts";
@@ -86,7 +86,7 @@ export class SystemState implements RoleSource {
     firstCuts?: readonly FirstCut[];
     childrenByName?: Map<string, readonly Child[]>;
   };
-  readonly #opsCache: () => { hasCircleNotes?: boolean } = versioned(
+  readonly #opsCache: () => { hasCircleNotes?: boolean; acceptedSchema?: number } = versioned(
     () => this.opsVersion(),
     () => ({}),
   );
@@ -383,6 +383,14 @@ export class SystemState implements RoleSource {
   /** Yields the ids of all system ops in order. It decodes none, so it is much cheaper than `ops`. */
   *opIds(): Iterable<IntentionId> {
     for (const [id] of this.#read.table("system-ops").range()) yield id as IntentionId;
+  }
+
+  /** The highest schema of which an admin has said that it may give earlier writes other results; 0 if there is none. */
+  acceptedSchema(): number {
+    return (this.#opsCache().acceptedSchema ??= Iterator.from(this.ops()).reduce(
+      (highest, at) => Math.max(highest, schemaAcceptedBy(at)),
+      0,
+    ));
   }
 
   /** Whether any op is the note of a circle. */

@@ -11,7 +11,7 @@ export interface Origin {
   readonly storeId: Uint8Array;
   readonly author?: Uint8Array;
   /** Default: a payload. */
-  readonly purpose?: "name" | "presence" | "file" | "snapshot" | "account" | "circle";
+  readonly purpose?: "name" | "presence" | "file" | "snapshot" | "account" | "circle" | "state";
 }
 
 /** One serves a root and all stores below it. */
@@ -24,6 +24,8 @@ export interface Cipher {
   seal(plain: Uint8Array, origin: Origin): Uint8Array;
   /** Like `seal`, for a caller that can wait for a key. */
   sealWhenReady(plain: Uint8Array, origin: Origin): Promise<Uint8Array>;
+  /** Like `seal`, but undefined if there is no key to write with. The same arguments give the same bytes. */
+  sealIfReady(plain: Uint8Array, origin: Origin): Uint8Array | undefined;
   /** Replaces the content of a payload that opens. The same arguments give the same bytes. */
   reseal(sealed: Uint8Array, plain: Uint8Array, origin: Origin): Uint8Array;
   /** Undefined if the payload is locked, or fails under its key. */

@@ -21,11 +21,22 @@ export const REMOVE_COUNT_MAX = 4096;
 export const STEP_BYTES = 48 << 10;
 export const STEP_ROW_BYTES = 128;
 export const STEP_SIGNATURE_BYTES = 2 << 10;
+/** An ordered type applies up to this many earlier writes again at once. A longer replay runs in slices of this size. */
+export const SHORT_REPLAY_COUNT_MAX = 512;
+export const REPLAY_SLICE_BYTES = 4 * STEP_BYTES;
+/** Late batches of this size, which is half of what a sender allows, share one replay. It starts after this long without a batch. */
+export const LARGE_BATCH_COUNT = 256;
+export const LARGE_BATCH_BYTES = 128 << 10;
+export const MERGE_QUIET_MS = 1_000;
 /** Long work lets other work run after this time, or after this many steps if the clock is simulated. */
 export const TURN_MS = 8;
 export const TURN_STEP_COUNT = 32;
 /** How long the opening of a store projects its log before it leaves the rest to the background. */
 export const OPENING_MS = 1_000;
+/** Each opening replays a log of a user's type of up to this length, to check the type's code. */
+export const ALWAYS_CHECKED_COUNT_MAX = 1_000;
+/** That check replays a log of up to this size in memory. */
+export const CHECK_IN_MEMORY_BYTES_MAX = 4 << 20;
 /** On a full disk, a store opens if its state lacks at most this many intentions. Their rows stay in memory. */
 export const UNSAVED_COUNT_MAX = 16_384;
 
@@ -44,7 +55,7 @@ export const PAST_IN_MEMORY_BYTES_MAX = 1 << 20;
 export const RESTORE_CHANGE_COUNT_MAX = 200;
 export const RESTORE_MISSING_COUNT_MAX = 500;
 
-/** How long a call waits for a rebuild of the state before it fails. */
+/** How long a call waits for a rebuild of the state before it fails. It waits for all of a replay. */
 export const REBUILD_WAIT_MS = 5_000;
 /** Intentions that are added to the fingerprint tree in one transaction. That takes a few milliseconds. */
 export const INDEX_STEP_COUNT = 1024;

@@ -33,16 +33,25 @@ export function assertUnordered({ type, ordering }: StoreType): void {
     );
 }
 
-/** Throws `invalid-argument` for an invalid window, and `failed-precondition` if the type cannot be pruned. */
+/** Throws as `assertWindow` does. */
 export function joinTypeName(type: StoreType, windowMs: number | undefined): string {
   if (windowMs === undefined) return genesisName(type);
+  assertWindow(type, windowMs);
+  return `pruned:${windowMs}:${genesisName(type)}`;
+}
+
+/** Throws `invalid-argument` for an invalid window, and `failed-precondition` if the type cannot be pruned. */
+export function assertWindow(type: StoreType, windowMs: number): void {
   if (!Number.isInteger(windowMs) || windowMs < WINDOW_MS_MIN || windowMs > WINDOW_MS_MAX)
     throw new LatticeError("invalid-argument", "a window must be between one second and 100 years");
   assertUnordered(type);
-  if (type.tracksSeen === true && type.idsInState === undefined)
+  if (!canHaveWindow(type))
     throw new LatticeError(
       "failed-precondition",
       `${type.type} cannot have a window, because it has tracksSeen but not the hook idsInState`,
     );
-  return `pruned:${windowMs}:${genesisName(type)}`;
+}
+
+export function canHaveWindow({ ordering, tracksSeen, idsInState }: StoreType): boolean {
+  return ordering === undefined && (tracksSeen !== true || idsInState !== undefined);
 }

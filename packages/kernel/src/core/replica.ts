@@ -67,6 +67,8 @@ export interface ReplicaOptions {
   readonly othersNow?: (() => number) | undefined;
   /** The members of the root, for a child store. */
   readonly roles?: RoleSource | undefined;
+  /** Whether a driver runs the `CodeCheck` that the state may wait for. */
+  readonly checksCode?: boolean | undefined;
 }
 
 /** The changes made by one call. */
@@ -118,7 +120,7 @@ export class Replica {
       self: this.self,
     });
     this.projection = new Projection({ ...options, storage: options.state, log: this.log });
-    this.projection.adopt();
+    this.projection.adopt(options);
     options.hlc.witness(this.log.head.maxTimestamp);
     this.roster = new Roster(this.self, this.system, options.roles);
     this.ownChain = new OwnChain({ ...options, self: this.self, log: this.log, floating: this.floating });
@@ -433,12 +435,14 @@ export class Replica {
     }
   }
 
-  /** Projects everything after the cursor. A rebuild takes many steps, and is left to `catchUp`. */
+  /** Projects everything after the cursor. A rebuild or a long replay takes many steps, and is left to `catchUp`. */
   project(): Projected[] {
     const { projection } = this;
     const steps: Projected[] = [];
-    do steps.push(projection.isRebuilding ? projection.advance(0) : projection.advance());
-    while (projection.isRebuilding ? projection.isSystemBehind : projection.isBehind);
+    const isLeft = (): boolean => projection.isRebuilding || projection.replays.isDeferring;
+    projection.replays.considerDeferral();
+    do steps.push(isLeft() ? projection.advance(0) : projection.advance());
+    while (isLeft() ? projection.isSystemBehind : projection.isBehind);
     return steps;
   }
 }

@@ -122,6 +122,12 @@ export class Roster {
     return this.#roles.memberCount?.() === 1 && this.can(this.#self, "admin");
   }
 
+  /** Whether all present members are devices of this node's person. */
+  get isSolePerson(): boolean {
+    const person = this.#table.personOf(this.#self);
+    return this.members().every(({ key }) => equalBytes(this.#table.personOf(key), person));
+  }
+
   /** Whether the key is a member, or was one. */
   wasAdmitted(key: PubKey): boolean {
     return this.#table.highestRole(key) !== Role.UNSPECIFIED;

@@ -33,7 +33,7 @@ export interface AnnouncerOptions {
 export class Announcer {
   readonly #options: AnnouncerOptions;
   readonly #listeners = new Set<StoreListener>();
-  #missingSchema: number | undefined;
+  #paused = "";
 
   constructor(options: AnnouncerOptions) {
     this.#options = options;
@@ -82,10 +82,9 @@ export class Announcer {
 
   #reportPause(): void {
     const { replica, changes, position } = this.#options;
-    const { missingSchema } = replica.projection;
-    if (missingSchema === this.#missingSchema) return;
-    this.#missingSchema = missingSchema;
     const { paused } = replica.projection;
+    if (paused === this.#paused) return;
+    this.#paused = paused;
     // Makes streams read the state again. If it is paused, they end with the reason.
     changes.publish({ kind: "gap", position: position() });
     this.#tell((listener) => listener.projectionPaused?.(paused));

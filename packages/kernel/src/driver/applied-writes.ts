@@ -1,5 +1,6 @@
 /** Describes the writes that a state has, for the cursors of streams; see `AppliedWrites`. */
 import {
+  bytesKey,
   concatBytes,
   equalBytes,
   idTimestamp,
@@ -8,12 +9,14 @@ import {
   sha256All,
   storeIdOf,
   type Hash,
+  type IntentionId,
   type PubKey,
 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
 import type { AppliedWrites } from "@lattice/store";
 import type { Tip } from "../base/tips.ts";
 import type { WitnessLog } from "../log/log.ts";
+import { PoisonReason } from "../state/poison-reasons.ts";
 import type { Projection } from "../state/projection.ts";
 
 /** Each step of a projection makes a new cursor object, also a step that only applies a new standing. */
@@ -53,9 +56,32 @@ function describe(log: WitnessLog, projection: Projection): AppliedWrites {
     storeId: storeIdOf(log.at(1).intention.hash),
     latest,
     pastDigest: sha256All(parts),
+    waiting: () => waiting(log, projection),
     clockAt: (author, seq) => clockAt(log, author, seq),
     hasWrite: (author, idStart) => hasWrite(log, author, idStart),
   };
+}
+
+type Waiting = readonly { readonly author: PubKey; readonly id: IntentionId }[];
+const waitingByProjection = new WeakMap<
+  Projection,
+  { readonly cuts: Uint8Array; readonly firsts: Waiting }
+>();
+
+function waiting(log: WitnessLog, projection: Projection): Waiting {
+  const cuts = projection.cuts();
+  if (cuts === undefined) return [];
+  const known = waitingByProjection.get(projection);
+  if (known !== undefined && equalBytes(known.cuts, cuts)) return known.firsts;
+  const byAuthor = new Map<string, Waiting[number]>();
+  for (const id of projection.poisonedIds(PoisonReason.locked, PoisonReason.schemaAboveAgreed)) {
+    const author = log.get(id)?.intention.author;
+    if (author !== undefined && !byAuthor.has(bytesKey(author)))
+      byAuthor.set(bytesKey(author), { author, id });
+  }
+  const firsts = [...byAuthor.values()];
+  waitingByProjection.set(projection, { cuts, firsts });
+  return firsts;
 }
 
 /** The log can be ahead of the state. This goes back from a tip to what the state has of its author. */

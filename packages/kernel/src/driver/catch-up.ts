@@ -4,12 +4,19 @@
  */
 import { LatticeError, steadyNow, type Clock } from "@lattice/model";
 import type { CallOptions } from "@lattice/store";
-import { OPENING_MS, REBUILD_RETRY_MS, REBUILD_WAIT_MS, UNSAVED_COUNT_MAX } from "../base/limits.ts";
+import {
+  MERGE_QUIET_MS,
+  OPENING_MS,
+  REBUILD_RETRY_MS,
+  REBUILD_WAIT_MS,
+  UNSAVED_COUNT_MAX,
+} from "../base/limits.ts";
 import { Pacer } from "../base/pacer.ts";
 import type { Projected } from "../state/projection.ts";
 import type { Replica } from "../core/replica.ts";
 import { StepBudget } from "../base/step-budget.ts";
 import { blockError } from "../gate/block-error.ts";
+import type { CodeCheck } from "./code-check.ts";
 import type { DiskHealth } from "./disk-health.ts";
 
 export interface CatchUpOptions {
@@ -20,6 +27,7 @@ export interface CatchUpOptions {
   readonly guard: <T>(body: () => T) => T;
   /** Called when the state has all of the log, with the sum of what changed. */
   readonly onEnd: (projected: Projected) => Promise<void>;
+  readonly codeCheck: CodeCheck;
   readonly disk: DiskHealth;
   readonly hasFailed: () => boolean;
   readonly fail: (error: LatticeError) => void;
@@ -29,6 +37,8 @@ export class CatchUp {
   readonly #options: CatchUpOptions;
   #running: Promise<void> | undefined;
   #pause: PromiseWithResolvers<void> | undefined;
+  /** Waits for the log to stay at this length. */
+  #quiet: { readonly wseq: number; readonly cancel: () => void } | undefined;
 
   constructor(options: CatchUpOptions) {
     this.#options = options;
@@ -51,8 +61,18 @@ export class CatchUp {
       await this.#flushState();
       await pacer.pause();
     }
+    if (projection.code.isChecking) await this.#checkCodeUntil(untilMs);
     if (this.#isRebuilding) this.runInBackground();
     else await this.run();
+  }
+
+  async #checkCodeUntil(untilMs: number): Promise<void> {
+    const { clock, codeCheck } = this.#options;
+    const late = Promise.withResolvers<void>();
+    const cancel = clock.after(Math.max(0, untilMs - steadyNow(clock)), late.resolve);
+    // If the check fails, the run in the background repeats it and gets the error.
+    await Promise.race([codeCheck.run().catch(() => undefined), late.promise]);
+    cancel();
   }
 
   /** Joins the current run if there is one; then `options` have no effect. */
@@ -74,6 +94,30 @@ export class CatchUp {
     });
   }
 
+  /** Like `runInBackground`, but deferred writes wait until no others have followed them for a while. */
+  runWhenDue(): void {
+    const { replica, clock } = this.#options;
+    if (this.#isRebuilding) return this.runInBackground();
+    const { wseq } = replica.log.head;
+    if (this.#quiet?.wseq === wseq) return;
+    this.#stopWaiting();
+    this.#quiet = { wseq, cancel: clock.after(MERGE_QUIET_MS, () => this.endDeferral()) };
+  }
+
+  /** Starts the replay for the deferred writes, if there are any. Reads from now on wait for it. */
+  endDeferral(): void {
+    const { projection } = this.#options.replica;
+    this.#stopWaiting();
+    if (!projection.replays.isDeferring) return;
+    projection.replays.endDeferral();
+    this.runInBackground();
+  }
+
+  #stopWaiting(): void {
+    this.#quiet?.cancel();
+    this.#quiet = undefined;
+  }
+
   /** Runs wait until `work` has ended in any way. */
   pauseFor(work: Promise<unknown>): void {
     const pause = (this.#pause ??= Promise.withResolvers());
@@ -83,18 +127,29 @@ export class CatchUp {
   /** Ends a pause, and resolves when no run is in progress. */
   async idle(): Promise<void> {
     this.#pause?.resolve();
+    this.#stopWaiting();
     // The caller that started the run gets its error.
     await this.#running?.catch(() => undefined);
   }
 
   /** Resolves when the state is complete, however long that takes. */
-  async rebuilt(signal?: AbortSignal): Promise<void> {
+  rebuilt(signal?: AbortSignal): Promise<void> {
+    return this.#runWhile(() => this.mustCatchUp(), signal);
+  }
+
+  /** Whether the state has yet to take in some of the log. For callers that need all of it, so it ends a deferral. */
+  mustCatchUp(): boolean {
+    this.endDeferral();
+    return this.#isRebuilding;
+  }
+
+  async #runWhile(isNeeded: () => boolean, signal: AbortSignal | undefined): Promise<void> {
     signal?.throwIfAborted();
     const aborted = Promise.withResolvers<never>();
     const abort = (): void => aborted.reject(LatticeError.from(signal?.reason));
     signal?.addEventListener("abort", abort, { once: true });
     try {
-      while (this.#isRebuilding) await Promise.race([this.run(), aborted.promise]);
+      while (isNeeded()) await Promise.race([this.run(), aborted.promise]);
     } finally {
       signal?.removeEventListener("abort", abort);
     }
@@ -108,9 +163,16 @@ export class CatchUp {
     return this.#mustWait(call) ? this.#whenRebuilt(call) : undefined;
   }
 
+  /** Like `whenReadable`, for a command. Its write cites all of the log, so it must see all of it, and no old state. */
+  whenCurrent({ signal }: { readonly signal?: AbortSignal | undefined }): Promise<void> | undefined {
+    this.endDeferral();
+    return this.whenReadable(signal === undefined ? {} : { signal });
+  }
+
   /** A rebuild ends by itself, so calls wait for it. Throws any other block. */
   #mustWait({ stale }: CallOptions): boolean {
-    const block = this.#options.replica.gate.check(stale === true ? "stale-read" : "read");
+    const { gate, projection } = this.#options.replica;
+    const block = gate.check(stale === true && !projection.isUnreadable ? "stale-read" : "read");
     if (block === undefined || block.kind === "rebuilding") return block !== undefined;
     throw blockError(block);
   }
@@ -121,14 +183,19 @@ export class CatchUp {
     let systemChanged = false;
     if (this.#pause !== undefined) await this.#pause.promise;
     this.#pause = undefined;
+    if (replica.projection.code.isChecking) await this.#options.codeCheck.run();
+    // The write or the cut that has begun a replay has already taken a step in this turn.
+    if (replica.projection.replays.isUnfinished) await pacer.pause();
     for (;;) {
       signal?.throwIfAborted();
       const { more, projected } = guard(() => replica.catchUp());
       systemChanged ||= projected.systemChanged;
       // Listeners read the whole state again. The events of a long log would not fit into memory.
       if (!more) {
+        const { wseq } = replica.log.head;
         await onEnd({ ...projected, events: [], systemChanged, restarted: true });
-        break;
+        // A late write may have arrived meanwhile.
+        if (!this.#isRebuilding || replica.log.head.wseq <= wseq) break;
       }
       await this.#flushState();
       await pacer.pause();
@@ -153,12 +220,17 @@ export class CatchUp {
   async #whenRebuilt(call: CallOptions): Promise<void> {
     const { signal } = call;
     const tooLong = new AbortController();
-    const cancel = this.#options.clock.after(REBUILD_WAIT_MS, () =>
-      tooLong.abort(blockError(this.#options.replica.projection.progress())),
-    );
+    const { projection, gate } = this.#options.replica;
+    const check = (): void => {
+      // A replay is a part of normal use, so it must fail no call. But on a full disk it may never end.
+      if (projection.replays.isUnfinished && gate.find("disk-full") === undefined)
+        cancel = this.#options.clock.after(REBUILD_WAIT_MS, check);
+      else tooLong.abort(blockError(projection.progress()));
+    };
+    let cancel = this.#options.clock.after(REBUILD_WAIT_MS, check);
     const until = signal === undefined ? tooLong.signal : AbortSignal.any([signal, tooLong.signal]);
     try {
-      while (this.#isRebuilding) await this.rebuilt(until);
+      while (this.#isRebuilding) await this.#runWhile(() => this.#isRebuilding, until);
     } finally {
       cancel();
     }

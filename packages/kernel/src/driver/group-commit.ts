@@ -25,7 +25,7 @@ export interface GroupCommitOptions {
   readonly disk: DiskHealth;
   /** Called after writes were taken back that streams may have shown. */
   readonly onTakenBack: () => void;
-  /** Called after a flush or a rollback if the state is being rebuilt. */
+  /** Called after a flush or a rollback if the state is being rebuilt, or defers late writes. */
   readonly onBehind: () => void;
   /** Closes the store because of an error that is not one of the disk. */
   readonly fail: (error: LatticeError) => void;
@@ -134,7 +134,7 @@ export class GroupCommit {
         for (const fromSeq of this.#released.splice(0)) this.#options.announcer.released(fromSeq);
         this.#options.announcer.flushed(outcomes, this.#durableWseq);
         await this.#flushState();
-        if (this.#options.replica.projection.isRebuilding) this.#options.onBehind();
+        this.#reportIfBehind();
       } catch (error) {
         this.#options.fail(LatticeError.from(error));
       }
@@ -194,6 +194,11 @@ export class GroupCommit {
     this.#options.replica.project();
     if (isLogBack) this.#options.onTakenBack();
     this.#options.announcer.takenBack();
-    if (this.#options.replica.projection.isRebuilding) this.#options.onBehind();
+    this.#reportIfBehind();
+  }
+
+  #reportIfBehind(): void {
+    const { isRebuilding, replays } = this.#options.replica.projection;
+    if (isRebuilding || replays.isDeferring) this.#options.onBehind();
   }
 }

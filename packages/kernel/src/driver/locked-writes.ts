@@ -25,6 +25,8 @@ export function hasKeyNow({ type }: Store, write: Intention): boolean {
 
 /** To be called after opening, and when the root has new keys. Resolves with whether a rebuild has begun. */
 export async function unlock(store: Store): Promise<boolean> {
+  // The rebuild would give up the results that are kept from changed code. The next opening unlocks the writes.
+  if (store.gate.find("needs-update")?.cause === "changed-code") return false;
   if (!Iterator.from(lockedWrites(store)).some((write) => hasKeyNow(store, write))) return false;
   // Later writes may depend on an earlier one, so it cannot be applied out of turn.
   await store.reproject();

@@ -28,6 +28,7 @@ import { isStoreType, type StoreType } from "@lattice/store";
 import type { RoleSource } from "@lattice/systemstore";
 import { ENCRYPTED_PREFIX, genesisName } from "../base/cipher.ts";
 import { createGenesis, parseGenesis, verifyGenesis } from "../base/genesis.ts";
+import { isBuiltIn } from "../base/is-built-in.ts";
 import { splitTypeName } from "../base/window.ts";
 import type { Offered } from "../ingest/ingest-context.ts";
 import { WitnessLog } from "../log/log.ts";
@@ -39,7 +40,7 @@ import type { StorePlace } from "../base/place.ts";
 import { MissingType } from "../state/missing-type.ts";
 import { Projection } from "../state/projection.ts";
 import { corrupt } from "../log/records.ts";
-import { isBuiltIn, raiseToNewest } from "./raise-to-newest.ts";
+import { raiseToNewest } from "./raise-to-newest.ts";
 import { Store } from "./store.ts";
 import { stateTables } from "../base/tables.ts";
 
@@ -128,8 +129,12 @@ export async function openStoreAt<Client>(options: OpenStoreAtOptions<Client>): 
     const openState = () => place.openState(stateTables(type), { hasCrashed: before.boot !== "", onDamage });
     state = openState();
     const found = new Projection({ storage: state, log: new WitnessLog(log), type });
-    // A file keeps its size, and the tables that only older code has declared.
-    const isOutgrown = !lacksType && type.layoutOf !== undefined && found.cursor.code.schema !== type.schema;
+    // A file keeps its size, and the tables that only older code has declared. A user's type needs its state for the check of its code.
+    const isOutgrown =
+      !lacksType &&
+      isBuiltIn(type) &&
+      type.layoutOf !== undefined &&
+      found.cursor.code.schema !== type.schema;
     if (isOutgrown || !found.belongsToLog()) {
       // Removing the file is much faster than removing its rows.
       await state.close().catch(() => undefined);

@@ -1,6 +1,6 @@
 /** Brings a store to the level and the schema at which new stores start (weaver.md §9). */
-import type { StoreType } from "@lattice/store";
 import { STORE_LEVEL } from "@lattice/systemstore";
+import { isBuiltIn } from "../base/is-built-in.ts";
 import type { Store } from "./store.ts";
 
 /**
@@ -16,10 +16,6 @@ export async function raiseToNewest(store: Store): Promise<void> {
 
 export function isNewest(store: Store): boolean {
   return !lacksLevel(store) && !lacksSchema(store);
-}
-
-export function isBuiltIn({ type }: Pick<StoreType, "type">): boolean {
-  return type.startsWith("core:");
 }
 
 function lacksLevel({ system }: Store): boolean {

@@ -25,6 +25,7 @@ import { CUT_TIPS_MAX, describeVoid, NONCE_BYTES, Role, roleName, STORE_LEVEL } 
 import type { Sealable } from "../base/cipher.ts";
 import type { Tip } from "../base/tips.ts";
 import { parseRole, type RoleName } from "../embed/admit.ts";
+import { ASK_HIGHER_RANK, askHigherRole } from "../embed/program-words.ts";
 import type { Witnessed } from "../log/records.ts";
 import { assertAdmin } from "./assert-admin.ts";
 import { hasKeyNow, lockedWrites } from "./locked-writes.ts";
@@ -59,7 +60,13 @@ export async function revoke(
     member,
     ...otherKeysOf(store, member).filter((key) => store.roster.changeTo(key, left) === "lower"),
   ];
-  for (const key of keys) assertOutranks(store, key);
+  assertAdmin(store, "change the role of others", askHigherRole("revoke"));
+  if (equalBytes(member, store.author))
+    throw new LatticeError(
+      "permission-denied",
+      "a member cannot revoke itself: call revoke on the copy of a member that outranks it",
+    );
+  for (const key of keys) assertOutranks(store, key, ASK_HIGHER_RANK);
   // One flush writes all of it, so a crash leaves the author none of its keys.
   await Promise.all([
     store.system.levelNow() < STORE_LEVEL && store.raise({ level: STORE_LEVEL }),

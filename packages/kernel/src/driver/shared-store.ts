@@ -18,6 +18,8 @@ export interface SharedStore extends Pick<
   /** A peer may have writes of this node that were lost here. */
   readonly ownChain: Pick<Store["ownChain"], "tip" | "claim" | "dropClaim">;
   /** Peers compare these, to find damage and old software. */
-  readonly state: Pick<State, "digest" | "isComplete"> | undefined;
+  readonly state:
+    | Pick<State, "digest" | "summaries" | "isDeferring" | "endDeferral" | "whenMerged">
+    | undefined;
   readonly type: Pick<StoreType, "schema">;
 }

@@ -9,6 +9,7 @@
 import {
   concatBytes,
   equalBytes,
+  HASH_BYTES,
   LatticeError,
   readSeqBe,
   u64be,
@@ -38,8 +39,10 @@ import type {
   Submitted,
 } from "@lattice/store";
 import { cipherOf } from "../base/cipher.ts";
+import { StateSummaries } from "../compare/state-summaries.ts";
 import { appliedWrites } from "./applied-writes.ts";
 import { assertMayCall, ownRole } from "./call-permission.ts";
+import { usableSchema } from "../state/agreement.ts";
 import { decodeOps } from "../state/decode-ops.ts";
 import { noStateError } from "../state/missing-type.ts";
 import { decodeOp } from "../state/payload.ts";
@@ -113,6 +116,8 @@ export class State<Client = unknown> {
 
   /** The typed methods of the store type's service. */
   readonly methods: Methods<Client>;
+  /** Compares this state with those of other members. */
+  readonly summaries: StateSummaries;
 
   constructor(options: StateOptions<Client>) {
     this.#options = options;
@@ -126,6 +131,7 @@ export class State<Client = unknown> {
       read: this.#replica.projection.app,
       op: (id) => this.#op(id),
       cutOp: (id) => this.cutOp(id),
+      appliedWrites: () => appliedWrites(this.#replica.log, this.#replica.projection),
       hasWindow: this.#replica.log.windowMs !== undefined,
       log: {
         idBefore: (id) => {
@@ -152,6 +158,9 @@ export class State<Client = unknown> {
       get person() {
         return options.replica.roster.person;
       },
+      get schema() {
+        return usableSchema(options.replica, options.type);
+      },
       submit: (payload) => options.writer.submit(payload as object),
       pause: async () => {
         await pause(options.clock, 0);
@@ -159,12 +168,14 @@ export class State<Client = unknown> {
       },
     };
     this.methods = this.#bind();
+    this.summaries = new StateSummaries({ ...options, isComplete: () => this.isComplete });
   }
 
   /** Whether the state shows every write: it is not being rebuilt, and waits neither for newer software nor for a key. */
   get isComplete(): boolean {
-    const { isRebuilding, missingSchema } = this.#replica.projection;
-    return !isRebuilding && missingSchema === undefined && !this.#replica.gate.find("locked");
+    const { projection, gate } = this.#replica;
+    if (projection.isRebuilding || projection.replays.isDeferring) return false;
+    return !gate.find("needs-update") && !gate.find("locked");
   }
 
   /** Whether some writes have not even been searched for system ops. */
@@ -177,10 +188,28 @@ export class State<Client = unknown> {
     return this.#options.catchUp.rebuilt();
   }
 
+  /** See `Replays.isDeferring`. */
+  get isDeferring(): boolean {
+    return this.#replica.projection.replays.isDeferring;
+  }
+
+  /** Tells an ordered type that no more late writes are about to come. Reads from now on see those that have come. */
+  endDeferral(): void {
+    this.#options.catchUp.endDeferral();
+  }
+
+  /** Resolves when an ordered type has merged all writes, or has failed to. Undefined if there is nothing to wait for. */
+  whenMerged(): Promise<void> | undefined {
+    const { type, catchUp } = this.#options;
+    if (type.ordering === undefined || !catchUp.mustCatchUp()) return undefined;
+    // The store reports its own failure, and the state then stays incomplete.
+    return catchUp.rebuilt().catch(() => undefined);
+  }
+
   /** Calls `read` at a moment when no rebuild is in progress. Damage that it finds does not close the store. */
   async readComplete<T>(read: () => T, { signal }: { signal?: AbortSignal | undefined }): Promise<T> {
     const { guard, catchUp } = this.#options;
-    while (guard(() => this.#replica.projection.isRebuilding)) await catchUp.rebuilt(signal);
+    while (guard(() => catchUp.mustCatchUp())) await catchUp.rebuilt(signal);
     return read();
   }
 
@@ -189,9 +218,10 @@ export class State<Client = unknown> {
     return this.#replica.projection.app;
   }
 
-  /** A hash of the state. Nodes with the same set have the same digest. */
+  /** A hash of the state. Nodes with the same set have the same digest. It is all zeros within a replay. */
   digest(): Hash {
-    return this.#replica.projection.digest();
+    const { projection } = this.#replica;
+    return projection.replays.isUnfinished ? (new Uint8Array(HASH_BYTES) as Hash) : projection.digest();
   }
 
   /** The digest of each table. */
@@ -232,7 +262,7 @@ export class State<Client = unknown> {
       whenReadable: async (options) => {
         options.signal?.throwIfAborted();
         assertOpen();
-        await catchUp.whenReadable(withoutStale(options));
+        await catchUp.whenCurrent(options);
         assertOpen();
       },
     };
@@ -251,10 +281,11 @@ export class State<Client = unknown> {
       throw new LatticeError("invalid-argument", `${method.info.name} is a stream: use subscribe`);
     }
     this.#options.assertOpen();
-    const waiting = this.#options.catchUp.whenReadable(
-      method.kind === "command" ? withoutStale(options) : options,
-    );
-    if (waiting !== undefined) await waiting;
+    const { catchUp } = this.#options;
+    const wait = (): Promise<void> | undefined =>
+      method.kind === "command" ? catchUp.whenCurrent(options) : catchUp.whenReadable(options);
+    // A late write can start another replay before this call continues.
+    for (let waiting = wait(); waiting !== undefined; waiting = wait()) await waiting;
     assertMayCall(this.#replica, method);
     // Nothing may come between a command's reads and its write, so a new key must be on disk before it starts.
     const keying = method.kind === "command" ? this.#cipher?.whenReady() : undefined;
@@ -342,6 +373,7 @@ export class State<Client = unknown> {
       author: this.#replica.self,
       role: ownRole(this.#replica),
       person: this.#replica.roster.person,
+      schema: usableSchema(this.#replica, this.#options.type),
       pause: this.#commandContext.pause!,
       submit,
       holdFile,
@@ -354,7 +386,7 @@ export class State<Client = unknown> {
     let keying: Promise<void> | undefined;
     do {
       await keying;
-      await this.#options.catchUp.whenReadable(withoutStale(options));
+      await this.#options.catchUp.whenCurrent(options);
     } while ((keying = this.#cipher?.whenReady()) !== undefined);
   }
 
@@ -385,11 +417,12 @@ export class State<Client = unknown> {
       position: () => this.position(),
       opsSince: (position) => this.#opsSince(position),
       changes: (until) => this.#readableChanges(this.#options.changes.subscribe(until), watched),
-      appliedWrites: () => appliedWrites(this.#replica.log, this.#replica.projection),
+      isRebuilding: () => this.#replica.projection.isRebuilding,
       rest: (ms) => pause(this.#options.clock, ms, signal),
     };
     try {
-      await this.#options.catchUp.whenReadable(watched);
+      do await this.#options.catchUp.whenReadable(watched);
+      while (this.#replica.projection.isRebuilding);
       assertMayCall(this.#replica, method);
       for await (const message of method.run(context, request, signal)) {
         // The role can be lowered while the stream runs.

@@ -24,8 +24,12 @@ import type { Change, Gap, Methods, StoreType, Submitted } from "@lattice/store"
 import type { RoleSource, SystemState } from "@lattice/systemstore";
 import type { Agreement } from "../state/agreement.ts";
 import { MissingType } from "../state/missing-type.ts";
+import { assertAdmin } from "./assert-admin.ts";
+import type { Projected } from "../state/projection.ts";
+import { acceptChanges } from "./accept-changes.ts";
 import { Announcer, type StoreListener } from "./announcer.ts";
 import { CatchUp } from "./catch-up.ts";
+import { CodeCheck } from "./code-check.ts";
 import { DiskHealth } from "./disk-health.ts";
 import { History } from "../history/history.ts";
 import { GroupCommit } from "./group-commit.ts";
@@ -39,6 +43,7 @@ import type { StorePlace } from "../base/place.ts";
 import { PresenceBoard } from "./presence-board.ts";
 import { Replica, type Outcome, type ReplicaOptions } from "../core/replica.ts";
 import type { LogRows } from "../repair/sound-records.ts";
+import { assertSameCode } from "../gate/assert-same-code.ts";
 import type { Gate } from "../gate/gate.ts";
 import type { OwnChain } from "../core/own-chain.ts";
 import type { Roster } from "../core/roster.ts";
@@ -65,6 +70,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
   });
   readonly #announcer: Announcer;
   readonly #catchUp: CatchUp;
+  readonly #codeCheck: CodeCheck;
   readonly #commits: GroupCommit;
   readonly #writer: Writer;
   readonly #rejected = new Map<RejectReason | "batch-rule", number>();
@@ -85,7 +91,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
   readonly presence: PresenceBoard;
 
   constructor(options: StoreOptions<Client>) {
-    const replica = new Replica(options);
+    const replica = new Replica({ ...options, checksCode: true });
     const changes = this.#changes;
     const guard = <T>(body: () => T): T => this.#guard(body);
     const fail = (error: LatticeError): void => this.fail(error);
@@ -98,11 +104,13 @@ export class Store<Client = unknown> implements AsyncDisposable {
       disk,
       fail,
       onTakenBack: () => changes.publish({ kind: "gap", position: state.position() }),
-      onBehind: () => catchUp.runInBackground(),
+      onBehind: () => catchUp.runWhenDue(),
     });
     const parts = { ...options, replica, commits, guard };
+    const codeCheck = new CodeCheck({ ...parts, commit: (projected) => this.#commitStep(() => projected) });
     const catchUp: CatchUp = new CatchUp({
       ...parts,
+      codeCheck,
       disk,
       fail,
       hasFailed: () => this.#failure !== undefined,
@@ -131,6 +139,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
     this.#replica = replica;
     this.#announcer = announcer;
     this.#catchUp = catchUp;
+    this.#codeCheck = codeCheck;
     this.#commits = commits;
     this.#writer = writer;
     this.history = new History({ ...parts, note: (outcome) => this.#noteOutcome(outcome), store: this });
@@ -250,11 +259,20 @@ export class Store<Client = unknown> implements AsyncDisposable {
 
   /**
    * Writes one op of the store type and resolves when it is on disk. Throws `failed-precondition` if the
-   * members have not agreed on the schema that it needs, because some of them could not read it.
+   * members have not agreed on the schema that it needs, because some of them could not read it. Throws
+   * `unsupported-schema` if the store has moved on to a later version of a JSON type.
    */
   submit(payload: object): Promise<Submitted> {
     return (
       this.#options.type.cipher?.whenReady()?.then(() => this.submit(payload)) ?? this.#writer.submit(payload)
+    );
+  }
+
+  /** Like `submit`, for the copy of a write. It keeps the `schema` of the original, so that the same rules judge it. */
+  submitCopy(payload: object, schema: number): Promise<Submitted> {
+    return (
+      this.#options.type.cipher?.whenReady()?.then(() => this.submitCopy(payload, schema)) ??
+      this.#writer.submit(payload, undefined, { schema })
     );
   }
 
@@ -263,16 +281,19 @@ export class Store<Client = unknown> implements AsyncDisposable {
     const { cipher, payload } = this.#options.type;
     return (
       cipher?.whenReady()?.then(() => this.submitNotice(notice)) ??
-      this.#writer.submit(payload.create(), undefined, notice)
+      this.#writer.submit(payload.create(), undefined, { notice })
     );
   }
 
   /**
    * Raises the schema or level that the members have agreed on, in one flush. This cannot be undone, and
-   * members with older software wait for an update.
+   * members with older software wait for an update. Throws `permission-denied` for a schema, unless this node is an admin.
    */
-  raise(agreement: Agreement): Promise<void> {
-    return this.#writer.raise(agreement);
+  async raise(agreement: Agreement): Promise<void> {
+    if (agreement.schema !== undefined) assertAdmin(this, "upgrade the store");
+    // After the raise, the earlier code could no longer open the store.
+    if (agreement.schema !== undefined && agreement.acceptsChanges !== true) assertSameCode(this.gate);
+    await this.#writer.raise(agreement);
   }
 
   /** Writes one op of the system, such as an invite. If it was not allowed, `system.voidReason` returns why. */
@@ -325,9 +346,42 @@ export class Store<Client = unknown> implements AsyncDisposable {
   /** Computes the store type's part of the state again, in the background. Until `after` has ended, only system ops are folded. */
   async reproject({ after }: { after?: Promise<unknown> } = {}): Promise<void> {
     if (after !== undefined) this.#catchUp.pauseFor(after);
-    this.#guard(() =>
-      this.#noteOutcome({ report: emptyReport(), projected: [this.#replica.projection.replace([])] }),
-    );
+    await this.#commitStep(() => this.#replica.projection.replace([]));
+  }
+
+  /**
+   * Computes the state again with this code, and resolves when it is complete. This accepts the results of code that has
+   * changed, on this copy only. For all members, use `acceptChanges`.
+   */
+  async rebuild(): Promise<void> {
+    await this.#commitStep(() => this.#replica.projection.acceptCode());
+    await this.#catchUp.rebuilt();
+  }
+
+  /**
+   * Raises the store to this version of its type, and makes all members accept that it gives earlier writes other results.
+   * Only an admin can, and it cannot be undone. Throws `failed-precondition` if a team's code has changed without a new version.
+   */
+  acceptChanges(): Promise<void> {
+    return acceptChanges(this);
+  }
+
+  /**
+   * Replays the log of a user's type while the store answers, and pauses the store if this code gives earlier writes other
+   * results. Call it if a member with the same writes has another state. It replays at most once while the store is open.
+   */
+  checkCode(): Promise<void> {
+    return this.#codeCheck.run();
+  }
+
+  /** Says that the opening has changed what the store shows; undefined if it has not. */
+  get openingWarning(): string | undefined {
+    if (!this.#codeCheck.wasMixed) return undefined;
+    return `the state had results of other code for ${this.type.type}, and was rebuilt with this code: check the data, because earlier writes may count differently now`;
+  }
+
+  async #commitStep(step: () => Projected): Promise<void> {
+    this.#guard(() => this.#noteOutcome({ report: emptyReport(), projected: [step()] }));
     await this.#commits.commit();
   }
 
@@ -370,6 +424,7 @@ export class Store<Client = unknown> implements AsyncDisposable {
     this.presence.close();
     for (const release of this.#beforeClose) await release();
     await this.#catchUp.idle();
+    await this.#codeCheck.idle();
     await this.#commits.idle();
     try {
       await this.#closeState();

@@ -1,10 +1,12 @@
 /** Turns the ops of this node into durable intentions. Each call resolves when its write is on disk. Driver. */
 import type { IntentionId } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import type { Submitted } from "@lattice/store";
+import { isJsonStoreType, type Submitted } from "@lattice/store";
 import type { Sealable } from "../base/cipher.ts";
 import type { Replica } from "../core/replica.ts";
-import { agreementOps, assertMayUseSchema, type Agreement } from "../state/agreement.ts";
+import { assertSameCode } from "../gate/assert-same-code.ts";
+import { blockError } from "../gate/block-error.ts";
+import { agreementOps, assertMayUseSchema, usableSchema, type Agreement } from "../state/agreement.ts";
 import { encodePayload, sealPayload } from "../state/payload.ts";
 import type { GroupCommit } from "./group-commit.ts";
 
@@ -22,6 +24,12 @@ export interface WriteOptions {
   readonly cites?: readonly IntentionId[] | undefined;
 }
 
+interface SubmitOptions {
+  readonly notice?: Uint8Array;
+  /** Default: the one that the type chooses. */
+  readonly schema?: number;
+}
+
 export class Writer {
   readonly #options: WriterOptions;
 
@@ -33,13 +41,16 @@ export class Writer {
   async submit(
     payload: object,
     onWritten?: WriteOptions["onWritten"],
-    notice?: Uint8Array,
+    { notice, schema: kept }: SubmitOptions = {},
   ): Promise<Submitted> {
     const { type, replica } = this.#options;
     if (notice === undefined) replica.gate.assert("add-data");
+    if (replica.projection.code.isHolding) assertSameCode(replica.gate);
+    this.#assertNotOutdated();
     // Older code would show the right data in its own layout, but take the other digests for damage. So it must pause.
     const schemaMin = type.layoutOf === undefined ? 1 : (replica.system.raises()[0]?.schema ?? 1);
-    const schema = Math.max(type.schemaOf?.(payload) ?? type.schema, Math.min(schemaMin, type.schema));
+    const needed = kept ?? type.schemaOf?.(payload, usableSchema(replica, type)) ?? type.schema;
+    const schema = Math.max(needed, Math.min(schemaMin, type.schema));
     const app = sealPayload(type, encodePayload(type, payload, schema), replica.origin);
     if (notice !== undefined) app.notice = notice;
     let raising: Promise<void> | undefined;
@@ -56,6 +67,18 @@ export class Writer {
     return submitted;
   }
 
+  /**
+   * A write cites all of the log. If that has the fence of a later version, updated members would refuse the write. The
+   * state stops before a fence, so only a state with the whole log shows that there is none.
+   */
+  #assertNotOutdated(): void {
+    const { type, replica } = this.#options;
+    if (!isJsonStoreType(type) || replica.projection.cursor.wseq === replica.log.head.wseq) return;
+    const needed = replica.system.schemaNow();
+    if (needed > type.schema)
+      throw blockError({ kind: "needs-update", type: type.type, needed, supported: type.schema });
+  }
+
   async raise(agreement: Agreement): Promise<void> {
     const { type } = this.#options;
     const keying = this.#needsFence(agreement) ? type.cipher?.whenReady() : undefined;
@@ -67,12 +90,14 @@ export class Writer {
 
   #needsFence({ schema }: Agreement): boolean {
     const { type, replica } = this.#options;
-    if (schema === undefined || type.layoutOf === undefined || replica.gate.check("write") !== undefined)
-      return false;
-    return type.layoutOf(schema) > type.layoutOf(replica.system.schemaNow());
+    if (schema === undefined || replica.gate.check("write") !== undefined) return false;
+    const agreed = replica.system.schemaNow();
+    if (type.oldestSchema !== undefined)
+      return schema > Math.max(agreed, type.oldestSchema) && schema <= type.schema;
+    return type.layoutOf !== undefined && type.layoutOf(schema) > type.layoutOf(agreed);
   }
 
-  /** An empty write makes older code pause. Later ones keep their low schema, so that they count even if the raise is cut. */
+  /** An empty write makes older code pause. With `layoutOf`, later ones keep their low schema, so that they count even if the raise is cut. */
   #fence(schema: number): weaver.Ops["op"] {
     const { type, replica } = this.#options;
     const app = sealPayload(type, encodePayload(type, type.payload.create(), schema), replica.origin);

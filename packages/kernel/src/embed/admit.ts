@@ -3,6 +3,7 @@ import { checkArguments, idBytes, LatticeError, PUBKEY_BYTES, type PubKey } from
 import { describeVoid, roleFromName, type Role } from "@lattice/systemstore";
 import { assertAdmin } from "../driver/assert-admin.ts";
 import type { Store } from "../driver/store.ts";
+import { askHigherRole } from "./program-words.ts";
 
 export type RoleName = "reader" | "writer" | "admin" | "owner";
 
@@ -10,6 +11,9 @@ export type RoleName = "reader" | "writer" | "admin" | "owner";
  * Lets an author use the store: `copy.author`, or its text. Resolves when this is on disk. Does nothing if the
  * author already has this role or a higher one. Throws `permission-denied` if this store's own author may not
  * admit others.
+ *
+ * The default role is `writer`, which cannot admit anybody. Make your own machines `owner`, so that any of them can
+ * replace a lost one.
  */
 export async function admit(
   store: Store,
@@ -30,7 +34,7 @@ export async function admit(
       "a child store has the same members as its root: admit the author there",
     );
   if (store.roster.hasRole(member, wanted)) return;
-  assertAdmin(store, "admit others");
+  assertAdmin(store, "admit others", askHigherRole("admit"));
   const after = store.system.revocationsOf(member);
   const granted = {
     member,

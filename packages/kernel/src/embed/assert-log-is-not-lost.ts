@@ -12,6 +12,6 @@ export function assertLogIsNotLost(directory: string): void {
   if (directoryPlace(directory).exists() || !existsSync(state)) return;
   throw new LatticeError(
     "corrupt",
-    `${log} is gone or empty, but the directory has had a store: restore ${dirname(log)} from a backup, or move ${directory} away and then copy the store from another member or start a new one`,
+    `${log} is gone or empty, but the directory has had a store: restore ${dirname(log)} from a backup, or an export with restoreStore, or move ${directory} away and then copy the store from another member or start a new one`,
   );
 }

@@ -40,6 +40,12 @@ export function storePaths(directory: string): StorePaths {
   return { log: join(folders.intentions, "log.db"), state: join(folders.state, "state.db") };
 }
 
+/** Removes the log and the state, and leaves the other files of the directory. */
+export function removeStoreIn(directory: string): void {
+  const { log, state } = storePaths(directory);
+  for (const path of [state, log]) remove(path);
+}
+
 export interface DirectoryPlaceOptions {
   /** Called after each write of the log to disk, with its duration in milliseconds. */
   readonly onFlush?: ((durationMs: number) => void) | undefined;

@@ -1,11 +1,20 @@
 /** Opens a store that has a directory of its own. Driver. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { checkOptions, equalBytes, LatticeError, type Random, type Signer } from "@lattice/model";
+import {
+  checkOptions,
+  equalBytes,
+  LatticeError,
+  systemClock,
+  type Random,
+  type Signer,
+} from "@lattice/model";
 import { directoryError, ignoreIfEmpty, makeDirectory, refuseOthersDirectory } from "@lattice/storage";
 import type { StorePlace } from "../base/place.ts";
 import type { Offered } from "../ingest/ingest-context.ts";
+import { RestoreWait } from "./backup/restore-wait.ts";
 import { directoryPlace } from "./directory-place.ts";
+import { embed } from "./embedding.ts";
 import { assertNoUnfinishedCopy, finishCopy, markUnfinishedCopy } from "./unfinished-copy.ts";
 import { loadIdentity } from "./identity.ts";
 import { assertLogIsNotLost } from "./assert-log-is-not-lost.ts";
@@ -21,6 +30,8 @@ import type { Store } from "../driver/store.ts";
 export interface OpenStoreOptions<Client> extends Omit<OpenStoreAtOptions<Client>, "place" | "signer"> {
   /** Created if it does not exist. */
   readonly directory: string;
+  /** With false, a directory without a store is left as it is, and `openStore` throws `not-found`. Default: true. */
+  readonly create?: boolean | undefined;
   /** Default: the identity in `identity.key` in the directory, which is created if it does not exist. */
   readonly signer?: Signer;
   /**
@@ -48,6 +59,7 @@ export async function openStore<Client>(options: OpenStoreOptions<Client>): Prom
   checkOptions<OpenStoreOptions<unknown>>("openStore", options, {
     directory: "string",
     type: "any?",
+    create: "boolean?",
     signer: "object?",
     copyOf: "object?",
     clock: "object?",
@@ -65,10 +77,15 @@ export async function openStore<Client>(options: OpenStoreOptions<Client>): Prom
   const place = placeIn(directory, random);
   // A copy gets its content back with the next sync.
   if (copyOf === undefined) assertLogIsNotLost(directory);
+  if (options.create === false && !place.exists())
+    throw new LatticeError(
+      "not-found",
+      `${directory} has no store: check the path, or fill it with restoreStore, or with copyStore of @lattice/stream`,
+    );
   const signer = signerIn(directory, options.signer);
-  if (copyOf === undefined) return openStoreAt({ ...options, signer, place });
+  if (copyOf === undefined) return openIn(directory, { ...options, signer, place });
   const { intention, signature } = copyOf.log.at(1);
-  const store = await openStoreAt({
+  const store = await openIn(directory, {
     ...options,
     signer,
     place,
@@ -85,8 +102,8 @@ export async function openStore<Client>(options: OpenStoreOptions<Client>): Prom
 /** A copy that its caller fills from a peer. */
 export interface PendingCopy<Client> {
   readonly signer: Signer;
-  /** Opens what the directory has, or begins with this genesis. */
-  open(genesis: Offered): Promise<Store<Client>>;
+  /** Opens what the directory has, or begins with this genesis. Default: a new one. */
+  open(genesis?: Offered): Promise<Store<Client>>;
   /** Must be called when the whole copy is on disk. */
   finish(): void;
 }
@@ -102,9 +119,24 @@ export function beginCopy<Client>(
   if (!place.exists()) inDirectory(directory, () => markUnfinishedCopy(directory));
   return {
     signer,
-    open: (genesis) => openStoreAt({ type, signer, place, genesis }),
+    open: (genesis) => openIn(directory, { type, signer, place, ...(genesis && { genesis }) }),
     finish: () => inDirectory(directory, () => finishCopy(directory)),
   };
+}
+
+async function openIn<Client>(
+  directory: string,
+  options: OpenStoreAtOptions<Client>,
+): Promise<Store<Client>> {
+  const { signer, clock = systemClock } = options;
+  const store = await openStoreAt(options);
+  try {
+    embed(store, { signer, clock, restoreWait: RestoreWait.attach(store, directory) });
+    return store;
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
 }
 
 function placeIn(directory: string, random?: Random): StorePlace {

@@ -8,11 +8,15 @@ import { LatticeError } from "@lattice/model";
 import { writePrivateFile } from "@lattice/storage";
 import { system } from "@lattice/system";
 
+export function hasUnfinishedCopy(directory: string): boolean {
+  return existsSync(markIn(directory));
+}
+
 export function assertNoUnfinishedCopy(directory: string): void {
-  if (!existsSync(markIn(directory))) return;
+  if (!hasUnfinishedCopy(directory)) return;
   throw new LatticeError(
     "failed-precondition",
-    `${directory} has an unfinished copy of a store: call copyStore again to finish it, or choose another directory`,
+    `${directory} has an unfinished copy of a store: call copyStore again to finish it, or restoreStore if that began it, or choose another directory`,
   );
 }
 

@@ -31,12 +31,12 @@ const CODES: Record<Block["kind"], ErrorCode> = {
 const NAMES_MAX = 3;
 
 /** Its details have the kind as `block`, and the other fields of the block as text. */
-export function blockError(block: Block): LatticeError {
+export function blockError(block: Block, why: Reason = blockReason(block)): LatticeError {
   const { kind, ...fields } = block;
   const details: Record<string, string> = { block: kind };
   for (const [name, value] of Object.entries(fields))
     if (value !== undefined) details[name] = value instanceof Uint8Array ? toHex(value) : String(value);
-  return new LatticeError(CODES[kind], blockReason(block), { details });
+  return new LatticeError(CODES[kind], why, { details });
 }
 
 /** Says in one line what is wrong and what to do; empty without a block. */
@@ -46,6 +46,8 @@ export function blockReason(block: Block | undefined): Reason {
     case "archived":
       return describeArchived(block);
     case "needs-update": {
+      if (block.cause === "changed-code")
+        return reason`${block.type!}: this code gives earlier writes other results: restore it, and put the change into a new version; to accept the new results instead, ${advice("rebuild", "rebuild the store")}, or for all members ${advice("accept-changes", "upgrade it with acceptChanges")}`;
       if (block.needed === MORE_STACK)
         return `${block.type} runs out of stack on a write: use loops instead of recursion in its schema and its apply, or run it with a larger stack`;
       if (block.type === undefined) return "the store needs a newer Lattice: update this node";
@@ -88,7 +90,7 @@ function describeArchived({ movedTo, cause, byName, above }: BlockOf<"archived">
   if (movedTo !== undefined)
     return `${who} has moved the team to the store ${shortForm(movedTo)}, and has archived this one: use that, or ask ${who} for an invite`;
   if (cause === "destroyed")
-    return reason`${who} has destroyed ${what}: ${advice("delete-copy", "deleting it")} removes this node's copy`;
+    return reason`${who} has destroyed ${what}: ${advice("delete-store", "delete it")} to remove this node's copy`;
   const why =
     cause === "cut" ? `${who} created ${what} after its role was revoked` : `${who} has archived ${what}`;
   return reason`${why}: an admin can ${advice("unarchive", above ? `unarchive "${above}"` : "unarchive it", above)}`;

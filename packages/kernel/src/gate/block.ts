@@ -35,7 +35,7 @@ interface Archived {
   readonly movedTo?: string | undefined;
 }
 
-/** The state has stopped before a write that needs newer software. */
+/** The state has stopped before a write that needs newer software, or is kept from code that has changed. */
 interface NeedsUpdate {
   readonly kind: "needs-update";
   /** The store type whose schema is too old; undefined if it is the level of Lattice itself. */
@@ -43,6 +43,8 @@ interface NeedsUpdate {
   /** `MORE_STACK` if the next write has overflowed the stack of this thread. */
   readonly needed: number;
   readonly supported: number;
+  /** Set if this code gives earlier writes other results than the state has. */
+  readonly cause?: "changed-code";
 }
 
 /** The state is being rebuilt from the log. */

@@ -34,11 +34,17 @@ export type Action = keyof typeof STOPPED_BY;
 
 export class Gate {
   readonly #sources = new Map<Block["kind"], () => Block | undefined>();
+  #wordsFor: ((block: Block) => string | undefined) | undefined;
 
   /** Replaces the source of one kind of block. It is called for every action that it can stop, so it must be fast. */
   set<Kind extends Block["kind"]>(kind: Kind, source: (() => BlockOf<Kind> | undefined) | undefined): void {
     if (source === undefined) this.#sources.delete(kind);
     else this.#sources.set(kind, source);
+  }
+
+  /** Gives `assert` other words for some blocks, because a store without a node has other remedies. */
+  useWords(wordsFor: (block: Block) => string | undefined): void {
+    this.#wordsFor = wordsFor;
   }
 
   /** Returns the block that stops an action; undefined if it is allowed. */
@@ -53,7 +59,7 @@ export class Gate {
   /** Throws the error of the block that stops an action. */
   assert(action: Action): void {
     const block = this.check(action);
-    if (block !== undefined) throw blockError(block);
+    if (block !== undefined) throw blockError(block, this.#wordsFor?.(block));
   }
 
   /** Returns the block of one kind, if it applies now. */

@@ -15,6 +15,8 @@ export interface RestoreReport {
   readonly missingFiles: Uint8Array[];
   /** The items that stay as they are, because this device cannot open their values. Absent if there are none. */
   sealedCount?: number;
+  /** The items that stay deleted with their parents. Absent if there are none. */
+  hiddenCount?: number;
   /** Only a revert has items that keep a later or concurrent change. */
   keptCount: number;
   /** The subjects of the first of them. */
@@ -107,6 +109,10 @@ function add(report: RestoreReport, item: RestoredItem): void {
   const { action, subject, hadConflict } = item;
   if (item.isSealed === true) {
     report.sealedCount = (report.sealedCount ?? 0) + 1;
+    return;
+  }
+  if (item.isHidden === true) {
+    report.hiddenCount = (report.hiddenCount ?? 0) + 1;
     return;
   }
   if (item.keepsLaterChange === true) {

@@ -91,10 +91,12 @@ export function archivedPart(archive: Storage, index: number): Uint8Array | unde
 
 /** Folds the system ops of the whole log first, so that every cut counts. Returns the schema that the rows may need, and their layout. */
 async function project(
-  { log, type, outerRoles: roles }: Store,
+  { log, type, outerRoles: roles, replica }: Store,
   options: { state: Storage; lastWseq: number; endWseq: number; pause: () => Promise<void> },
 ): Promise<{ schema: number; layout: number; tables: Projection["tables"] }> {
   const { state: storage, lastWseq, endWseq, pause } = options;
+  // A snapshot would give the results of changed code to all members.
+  if (replica.projection.code.isHolding) replica.gate.assert("read");
   const whole = new Projection({ storage, log, type, roles, lastWseq: endWseq });
   whole.advance(1);
   for (; whole.isSystemBehind; await pause()) whole.advance(0, new StepBudget());

@@ -20,6 +20,7 @@ import {
 import { MemoryStorage, type Storage } from "@lattice/storage";
 import { LogCheck } from "./log-check.ts";
 import type { Pacer } from "../base/pacer.ts";
+import { blockReason } from "../gate/block-error.ts";
 import { Projection } from "../state/projection.ts";
 import type { LogHead } from "../log/records.ts";
 import type { TableSum } from "../state/state-metadata.ts";
@@ -212,7 +213,10 @@ class Verifier {
   }
 
   #compareWith(second: Projection): void {
-    if (!equalBytes(this.#stateDigest, second.digest())) {
+    const block = this.#store.gate.find("needs-update");
+    // A rebuild would accept the changed code, so it must not be the advice.
+    if (block?.cause === "changed-code") this.#problems.push(blockReason(block));
+    else if (!equalBytes(this.#stateDigest, second.digest())) {
       if (this.#store.replica.projection.refoldCount !== this.#refoldCount) throw new Outdated();
       this.#problems.push(
         reason`the state does not match the log: ${advice("rebuild", "rebuild the store")}`,

@@ -63,6 +63,8 @@ export interface AppliedStandingsOptions {
   readonly log: WitnessLog;
   readonly lineage: Lineage;
   readonly meta: Pick<TableReader, "range">;
+  /** Whether the rows must stay as they are, because no write can be applied again now. */
+  readonly isFrozen: () => boolean;
   /** An author's standing in this store now. */
   readonly current: (author: PubKey) => Standing | undefined;
 }
@@ -119,12 +121,18 @@ export class AppliedStandings {
 
   /** Compares all standings with their rows. The state has the log up to `wseq`. */
   reviewAll(meta: Table, wseq: number): void {
+    this.isReviewed = false;
+    if (this.#options.isFrozen()) return;
     for (const { author } of this.#options.log.tips()) this.review(meta, author, wseq);
     this.isReviewed = true;
   }
 
   review(meta: Table, author: PubKey, wseq: number): void {
-    const { current, lineage, log } = this.#options;
+    const { current, lineage, log, isFrozen } = this.#options;
+    if (isFrozen()) {
+      this.isReviewed = false;
+      return;
+    }
     const after = log.tipsOf(author).length === 0 ? undefined : current(author);
     if (after === undefined) return;
     const key = concatBytes(STANDING, author);

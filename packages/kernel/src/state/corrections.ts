@@ -55,18 +55,20 @@ export class Corrections {
     this.#options = options;
   }
 
-  /** Restarts the store type's part if code with another schema or layout has written the state. */
-  adoptCode(): void {
+  /** Restarts the store type's part if code with another schema or layout has written the state, or on request. Returns whether it has. */
+  adoptCode({ restarts }: Corrected): boolean {
     const metadata = this.#options.metadata();
     const { schema, typeLayout, systemLayout } = metadata.cursor.code;
     const code = codeOf(this.#options.type);
-    if (schema === code.schema && typeLayout === code.typeLayout && systemLayout === code.systemLayout)
-      return;
+    const isSame =
+      schema === code.schema && typeLayout === code.typeLayout && systemLayout === code.systemLayout;
+    if (isSame && !restarts) return false;
     metadata.indexes.startOver();
     this.#correct((tx) => {
       if (systemLayout !== code.systemLayout) this.#foldFromGenesis(tx);
       return { restarts: true };
     });
+    return true;
   }
 
   /** Takes out the system ops that the log lacks or has after `systemWseq`, and restarts the store type's part. */

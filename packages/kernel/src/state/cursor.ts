@@ -6,7 +6,8 @@
  * The row omits the layouts if both are 1 and the state is complete and not guarded, as in release 0.1. That release
  * treats a longer row as damaged and rebuilds the state, which is right, because it cannot continue from rows
  * with other layouts. Likewise, only a state that reads its snapshot in place has the format, which is 2. Releases up to 0.4
- * would miss those rows.
+ * would miss those rows. A state within a replay has the format 3, because release 0.6 would show it as it is. No state is
+ * both, because an ordered type has no snapshot.
  */
 import { ID_BYTES, newBytes, readSeqBe, writeU64be, type Hash, type IntentionId } from "@lattice/model";
 
@@ -23,6 +24,8 @@ export interface Cursor {
   readonly isGuarded?: boolean;
   /** Set if some rows are only in the snapshot; see `LayeredStorage`. */
   readonly isLayered?: boolean;
+  /** Set if an ordered type has yet to finish a replay; see `Ordering.settle`. */
+  readonly isReplaying?: boolean | undefined;
 }
 
 /** Identifies the code that wrote the rows. Other code may write different rows for the same ops. */
@@ -36,12 +39,14 @@ export interface Code {
 const SHORT_BYTES = 8 + 8 + 32 + ID_BYTES + 8;
 const LONG_BYTES = SHORT_BYTES + 8;
 const LAYERED_FORMAT = 2;
+const REPLAYING_FORMAT = 3;
 
 export function encodeCursor(cursor: Cursor): Uint8Array {
-  const { wseq, systemWseq, chainHash, latestOp, code, isGuarded = false, isLayered = false } = cursor;
+  const { wseq, systemWseq, chainHash, latestOp, code, isGuarded = false, isLayered, isReplaying } = cursor;
+  const format = isLayered === true ? LAYERED_FORMAT : isReplaying === true ? REPLAYING_FORMAT : 0;
   const isWhole = wseq > 0 || systemWseq === 0;
-  const isShort = code.systemLayout === 1 && code.typeLayout === 1 && isWhole && !isGuarded && !isLayered;
-  const row = newBytes(isShort ? SHORT_BYTES : LONG_BYTES + Number(isLayered));
+  const isShort = code.systemLayout === 1 && code.typeLayout === 1 && isWhole && !isGuarded && format === 0;
+  const row = newBytes(isShort ? SHORT_BYTES : LONG_BYTES + Number(format > 0));
   writeU64be(row, wseq, 0);
   writeU64be(row, systemWseq, 8);
   row.set(chainHash, 16);
@@ -51,14 +56,16 @@ export function encodeCursor(cursor: Cursor): Uint8Array {
   const view = new DataView(row.buffer, row.byteOffset, row.byteLength);
   view.setUint32(SHORT_BYTES, code.systemLayout);
   view.setUint32(SHORT_BYTES + 4, code.typeLayout);
-  if (isLayered) row[LONG_BYTES] = LAYERED_FORMAT;
+  if (format > 0) row[LONG_BYTES] = format;
   return row;
 }
 
 /** Returns undefined if the row is not a valid cursor. */
 export function decodeCursor(row: Uint8Array): Cursor | undefined {
-  const isLayered = row.length === LONG_BYTES + 1 && row[LONG_BYTES] === LAYERED_FORMAT;
-  if (row.length !== SHORT_BYTES && row.length !== LONG_BYTES && !isLayered) return undefined;
+  const format = row.length === LONG_BYTES + 1 ? row[LONG_BYTES] : undefined;
+  const isLayered = format === LAYERED_FORMAT;
+  const isReplaying = format === REPLAYING_FORMAT;
+  if (row.length !== SHORT_BYTES && row.length !== LONG_BYTES && !isLayered && !isReplaying) return undefined;
   const view = new DataView(row.buffer, row.byteOffset, row.byteLength);
   const layoutAt = (at: number) => (row.length >= LONG_BYTES ? view.getUint32(at) : 1);
   return {
@@ -73,5 +80,6 @@ export function decodeCursor(row: Uint8Array): Cursor | undefined {
     },
     ...(row.length === LONG_BYTES && { isGuarded: true }),
     ...(isLayered && { isLayered }),
+    ...(isReplaying && { isReplaying }),
   };
 }

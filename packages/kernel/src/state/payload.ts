@@ -45,5 +45,5 @@ export function decodeOp(
   const { id, hash, author, seq, timestamp } = intention;
   const plain = openPayload(type, app, intention);
   const payload = plain && decodePayload(type, plain);
-  return payload && { id, hash, author, seq, timestamp, role, payload };
+  return payload && { id, hash, author, seq, timestamp, schema: app.schema, role, payload };
 }

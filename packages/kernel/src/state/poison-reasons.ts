@@ -6,6 +6,7 @@ export const PoisonReason = {
   undecodable: "undecodable",
   secondGenesis: "a second genesis",
   schemaAboveAgreed: "schema above the agreed one",
+  outdated: "outdated schema",
   refused: "refused",
   cut: "cut",
   locked: "locked",
@@ -29,6 +30,8 @@ export function describePoison(reason: string): string {
       return "a store has only one genesis";
     case PoisonReason.schemaAboveAgreed:
       return "it needs a newer schema than the store had agreed on";
+    case PoisonReason.outdated:
+      return "it uses an older version of the type than its author had seen";
     default:
       return reason;
   }

@@ -29,6 +29,7 @@ import {
   type SystemOpAt,
   type SystemState,
 } from "@lattice/systemstore";
+import { isOutdated } from "../core/is-outdated.ts";
 import type { AppliedStandings } from "./applied-standings.ts";
 import type { Cursor } from "./cursor.ts";
 import { decodeOps } from "./decode-ops.ts";
@@ -120,9 +121,9 @@ export class ProjectionStep {
   }
 
   /** Applies some of the writes again whose role has changed. If the store type cannot undo them, asks for a rebuild. */
-  reapply(budget?: StepBudget): void {
+  reapply(): void {
     if (!this.#standings.isReapplying || this.restart) return;
-    for (const record of this.#standings.reapply(this.#meta, this.wseq, budget ?? new StepBudget())) {
+    for (const record of this.#standings.reapply(this.#meta, this.wseq, new StepBudget())) {
       const outcome = this.#writes.applyAgain(
         record,
         this.#standings.rightsOf(this.#meta, record),
@@ -134,9 +135,9 @@ export class ProjectionStep {
     }
   }
 
-  /** Must be called before the transaction commits. See `WriteApplier.settle`. */
-  settle(): number {
-    return this.#writes.settle();
+  /** See `WriteApplier.settle`. */
+  settle(budget?: StepBudget): boolean {
+    return this.#writes.settle(budget);
   }
 
   get #meta(): Table {
@@ -242,8 +243,18 @@ export class ProjectionStep {
     // A fence has no effect except that older software waits.
     if (isAgreed && isLevel(schema)) return true;
     if (!isAgreed) return this.#poison(intention, PoisonReason.schemaAboveAgreed);
+    if (this.#isOutdated(intention, schema, this.#raises))
+      return this.#poison(intention, PoisonReason.outdated);
     this.#writes.apply(record, app, this.#standings.rightsOf(this.#meta, record));
     return true;
+  }
+
+  /** Only a type with versions has older rules. In any other, a low schema lets more members read the write. */
+  #isOutdated(write: Intention, schema: number, raises: readonly weaver.SchemaRaise[]): boolean {
+    const { oldestSchema } = this.#type;
+    if (oldestSchema === undefined) return false;
+    const wasOutdated = (id: IntentionId): boolean => this.#writes.isOutdated(id);
+    return isOutdated(write, schema, { log: this.#log, raises, oldestSchema, wasOutdated });
   }
 
   #poison({ id }: Intention, reason: string): boolean {

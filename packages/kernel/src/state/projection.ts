@@ -22,6 +22,7 @@
  *     anything is projected.
  *  6. Each write counts with its author's role at that point of its chain. If that changes, the write is undone and applied
  *     again, or the store type's part is rebuilt.
+ *  7. While an ordered type has an unfinished replay, the state counts as being rebuilt; see `Replays`.
  */
 import {
   say,
@@ -51,6 +52,7 @@ import {
 } from "@lattice/systemstore";
 import { AppliedStandings } from "./applied-standings.ts";
 import { AuditedStorage, type RowAudit } from "./audited-storage.ts";
+import { CodeGuard } from "./code/code-guard.ts";
 import { Corrections, forgetApp } from "./corrections.ts";
 import type { Cursor } from "./cursor.ts";
 import { LayeredStorage } from "./in-place/layered-storage.ts";
@@ -60,6 +62,7 @@ import { layoutUnder } from "../base/layout.ts";
 import { assertUnordered } from "../base/window.ts";
 import { Lineage } from "../log/lineage.ts";
 import type { WitnessLog } from "../log/log.ts";
+import { Replays } from "./ordered/replays.ts";
 import { ProjectionStep } from "./projection-step.ts";
 import type { Witnessed } from "../log/records.ts";
 import type { Replaced } from "../log/replace-in-log.ts";
@@ -107,6 +110,8 @@ export interface ProjectionOptions {
   readonly roles?: RoleSource | undefined;
   /** Later records of the log are ignored. */
   readonly lastWseq?: number;
+  /** Replaces the standings that the members give the authors. */
+  readonly standingOf?: (author: PubKey) => Standing | undefined;
 }
 
 export class Projection {
@@ -121,12 +126,14 @@ export class Projection {
   readonly #corrections: Corrections;
   readonly system: SystemState;
   readonly lineage: Lineage;
+  readonly code: CodeGuard;
+  readonly replays: Replays;
   #metadata: StateMetadata;
   #missingSchema: number | undefined;
   #refoldCount = 0;
   #restartCount = 0;
-  /** How many earlier writes an ordered type had to apply again in the last step. */
-  #replayedCount = 0;
+  /** Set during the search for a write that overflows the stack. Each step then finishes its replay, so that it can stop there. */
+  #isSearching = false;
   /** Up to here, every state that a rollback can bring back has the same system ops as the log. */
   #sharedWseq = Infinity;
 
@@ -155,10 +162,27 @@ export class Projection {
       log: options.log,
       lineage: this.lineage,
       meta: { range: (range) => this.#storage.table(META_TABLE).range(range) },
+      isFrozen: () => this.code.isHolding,
       current: (author) => {
+        if (options.standingOf !== undefined) return options.standingOf(author);
         const standing = (options.roles ?? this.system).standingOf?.(author);
         return standing && options.roles ? withCuts(standing, (name) => this.system.cutOf(name)) : standing;
       },
+    });
+    this.replays = new Replays({
+      log: options.log,
+      isOrdered: options.type.ordering !== undefined,
+      cursor: () => this.cursor,
+      endWseq: () => this.#endWseq,
+      mayDefer: () => !this.isRebuilding && this.#missingSchema === undefined,
+      isReapplying: () => this.#standings.isReapplying,
+    });
+    this.code = new CodeGuard({
+      storage: this.#storage,
+      type: this.#type,
+      system: this.system,
+      cursor: () => this.cursor,
+      isWhole: () => !this.#isLoading && !this.#standings.isReapplying && !this.replays.isUnfinished,
     });
     this.#metadata = this.#readMetadata();
     this.#corrections = new Corrections({
@@ -190,7 +214,7 @@ export class Projection {
   needsUpdate(): BlockOf<"needs-update"> | undefined {
     const needed = this.#missingSchema;
     // No update would help a node that lacks the type.
-    if (needed === undefined || this.#type instanceof MissingType) return undefined;
+    if (needed === undefined || this.#type instanceof MissingType) return this.code.block();
     return needed !== MORE_STACK && isLevel(needed)
       ? { kind: "needs-update", type: undefined, needed: needed - LEVEL_BASE, supported: STORE_LEVEL }
       : { kind: "needs-update", type: this.#type.type, needed, supported: this.#type.schema };
@@ -240,7 +264,8 @@ export class Projection {
 
   /** Whether there is something to project now, or an index to rebuild. */
   get isBehind(): boolean {
-    if (this.#isLoading) return true;
+    if (this.code.isHolding) return this.isSystemBehind;
+    if (this.#isLoading || this.replays.isUnfinished) return true;
     if (this.#metadata.indexes.isBehind || this.#standings.isReapplying || !this.#standings.isReviewed)
       return true;
     return this.#missingSchema === undefined ? this.cursor.wseq < this.#endWseq : this.isSystemBehind;
@@ -263,18 +288,59 @@ export class Projection {
 
   /** Whether the store type's part is behind the system's part, lacks indexes, or has cut writes. It should not be read then. */
   get isRebuilding(): boolean {
+    if (this.code.isHolding) return this.code.isChecking;
     if (this.#isLoading || this.#metadata.indexes.isBehind || this.#standings.isReapplying) return true;
-    return this.#missingSchema === undefined && this.cursor.wseq < this.cursor.systemWseq;
+    if (this.replays.isUnfinished) return true;
+    return (
+      this.#missingSchema === undefined &&
+      !this.replays.isDeferring &&
+      this.cursor.wseq < this.cursor.systemWseq
+    );
+  }
+
+  /** Whether this code would misread the rows, so that not even a stale read is possible. */
+  get isUnreadable(): boolean {
+    if (!this.code.isHolding) return false;
+    return this.code.hasOtherLayout || this.#metadata.indexes.isBehind || this.cursor.wseq === 0;
   }
 
   /**
    * Checks the existing rows. Removes the state if it belongs to another log. If other code wrote the store
-   * type's rows, starts to rebuild them; the system's part remains usable.
+   * type's rows, starts to rebuild them; the system's part remains usable. With `checksCode`, the rows of a user's type
+   * may first wait for a `CodeCheck`.
    */
-  adopt(): void {
-    if (!this.belongsToLog() || !this.#foldSkippedOps()) return this.clear();
-    this.#corrections.adoptCode();
+  adopt({ checksCode = false }: { checksCode?: boolean | undefined } = {}): void {
+    if (!this.belongsToLog()) return this.clear();
+    if (checksCode) this.code.open(this.#log.head.wseq);
+    if (!this.#foldSkippedOps()) return this.clear();
+    if (!this.code.isHolding) this.#adoptCode({ restarts: this.code.hasOtherNote });
     this.#layered?.assertUnlocked();
+  }
+
+  /** Lets this code continue the state. If it may be other code, and `isSame` does not vouch for it, it rebuilds the state. */
+  adoptCode({ isSame }: { isSame: boolean }): Projected {
+    return this.#adoptCode({ restarts: !isSame && this.code.hasOtherNote });
+  }
+
+  /** Gives earlier writes the results of this code, in a rebuild. */
+  acceptCode(): Projected {
+    return this.#adoptCode({ restarts: true });
+  }
+
+  /** Keeps the state from this code, which gives earlier writes other results. */
+  pauseCode(): Projected {
+    this.code.pause();
+    this.#missingSchema = undefined;
+    return this.#outcome(NOTHING);
+  }
+
+  #adoptCode(how: { restarts: boolean }): Projected {
+    this.code.release();
+    const restarted = this.#corrections.adoptCode(how);
+    this.code.approve();
+    if (!restarted) return this.#outcome(NOTHING);
+    this.#missingSchema = undefined;
+    return this.#outcome({ ...NOTHING, restarted });
   }
 
   /** Folds the ops that an older release has skipped. Returns false if it has kept one that this code cannot decode. */
@@ -318,12 +384,8 @@ export class Projection {
 
   /** Like `advance`, but short enough for work in the background. */
   step(): Projected {
-    return this.advance(this.#stepBytes / STEP_ROW_BYTES, new StepBudget(this.#stepBytes));
-  }
-
-  /** After a long replay, a step takes about as many writes. Otherwise each short step would repeat that replay. */
-  get #stepBytes(): number {
-    return STEP_BYTES + this.#replayedCount * 2 * STEP_ROW_BYTES;
+    this.replays.endDeferral();
+    return this.advance(STEP_BYTES / STEP_ROW_BYTES, new StepBudget());
   }
 
   /**
@@ -332,13 +394,18 @@ export class Projection {
    */
   advance(limit = PROJECT_COUNT_MAX, budget: StepBudget = new StepBudget(Infinity)): Projected {
     try {
-      return this.#advance(limit, budget);
+      return this.#advance(this.code.isHolding ? 0 : limit, budget);
     } catch (error) {
-      if (!isStackOverflow(error) || limit === 0 || this.#missingSchema !== undefined) throw error;
+      if (!isStackOverflow(error) || limit === 0) throw error;
+      this.#isSearching = true;
+      // Half a replay is not a state in which to wait, so the search begins at the start of the log.
+      if (this.replays.isUnfinished || (this.#type.ordering && this.#standings.isReapplying))
+        return this.replace([]);
+      if (this.#missingSchema !== undefined) throw error;
       // Another node may have the stack for this write, so this one gives no verdict. It finds the write, and waits before it.
       const half = Math.floor(Math.min(limit, this.#endWseq - this.cursor.wseq) / 2);
       if (half === 0) this.#missingSchema = MORE_STACK;
-      return this.advance(half, new StepBudget(this.#stepBytes));
+      return this.advance(half, new StepBudget());
     }
   }
 
@@ -361,7 +428,7 @@ export class Projection {
       });
       step.missingSchema = this.#missingSchema;
       if (!this.#standings.isReviewed) this.#standings.reviewAll(table(META_TABLE), step.wseq);
-      if (limit > 0) step.reapply(new StepBudget(this.#stepBytes));
+      if (limit > 0) step.reapply();
       step.until = Math.min(head, step.wseq + limit);
       while (step.wseq < step.until && step.goesOn && !budget.isSpent)
         step.project(this.#read(step.wseq + 1, budget));
@@ -372,15 +439,19 @@ export class Projection {
       while (step.systemWseq < step.until && !step.restart && !budget.isSpent)
         step.projectSystem(this.#read(step.systemWseq + 1, budget));
       if (step.restart) forgetApp(sums, this.#type);
-      else this.#replayedCount = step.settle();
+      const isReplaying =
+        limit === 0 || step.restart
+          ? this.replays.isUnfinished
+          : this.replays.settle(step, { mustFinish: this.#isSearching });
       const { systemWseq, latestOp } = step;
-      const cursor = { wseq: step.restart ? 0 : wseq, systemWseq, latestOp };
+      const cursor = { wseq: step.restart ? 0 : wseq, systemWseq, latestOp, isReplaying };
       return { step, cursor: this.#metadata.write(table, sums, cursor) };
     });
     this.#metadata.keep(done.cursor, sums);
     const { events, systemChanged, restart, hasReapplied, missingSchema } = done.step;
     this.#missingSchema = restart ? undefined : missingSchema;
     if (systemChanged) this.#reviewPause();
+    if (this.cursor.wseq === head) this.#isSearching = false;
     return this.#outcome({ events, systemChanged, restarted: restart || hasReapplied });
   }
 
@@ -433,6 +504,7 @@ export class Projection {
   /** Empties the state. `advance` then projects the whole log. */
   clear(): void {
     this.#sharedWseq = 0;
+    this.code.release();
     this.#storage.transaction((table) => {
       this.#layered?.removeParts();
       for (const name of stateTables(this.#type)) clearTable(table(name));
@@ -443,6 +515,7 @@ export class Projection {
   /** Must be called after the storage was changed by other code. */
   reload(): void {
     this.#restartCount += 1;
+    this.replays.endDeferral();
     this.#storage.restartAudits();
     this.#oldRows.reset();
     this.lineage.reload();
@@ -474,8 +547,9 @@ export class Projection {
     return this.#outcome({ events: [], systemChanged: true, restarted });
   }
 
-  /** A revocation can cut the raise that the store type's part waits for. */
+  /** A revocation can cut the raise that the store type's part waits for, and an admin can accept changed code. */
   #reviewPause(): void {
+    if (this.code.isHolding && this.code.isAccepted) this.acceptCode();
     const needed = this.#missingSchema;
     if (needed === undefined) return;
     const { id } = this.#log.at(this.cursor.wseq + 1).intention;
@@ -524,10 +598,14 @@ export class Projection {
     return this.#standings.appliedOf(this.#storage.table(META_TABLE), author);
   }
 
-  /** The writes of the store type that are cut. */
-  *cutIds(): Iterable<IntentionId> {
+  /** The writes of the store type that have no effect for one of these reasons, in the order of time. */
+  *poisonedIds(...reasons: readonly string[]): Iterable<IntentionId> {
     for (const [id, reason] of this.#storage.table(POISON_TABLE).range())
-      if (new TextDecoder().decode(reason) === PoisonReason.cut) yield new Uint8Array(id) as IntentionId;
+      if (reasons.includes(new TextDecoder().decode(reason))) yield new Uint8Array(id) as IntentionId;
+  }
+
+  cutIds(): Iterable<IntentionId> {
+    return this.poisonedIds(PoisonReason.cut);
   }
 
   /** They are part of `poisonCount`. */
@@ -545,6 +623,8 @@ export class Projection {
     restarted,
   }: Pick<Projected, "events" | "systemChanged" | "restarted">): Projected {
     if (restarted) this.#restartCount += 1;
+    // Listeners that learn of a revocation ask the state which writes are cut, so it must have all.
+    if (restarted || systemChanged) this.replays.endDeferral();
     const { wseq } = this.cursor;
     return {
       events,
@@ -581,6 +661,7 @@ export class Projection {
       type: this.#type,
       isGuarded,
       isLayered,
+      keepsCode: () => this.code.isHolding,
     });
   }
 }

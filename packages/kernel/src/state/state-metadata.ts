@@ -3,6 +3,7 @@ import { assert, defined, SetSum, sha256Parts, utf8, versioned, ZERO_ID, type Ha
 import type { Storage, Table } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
 import { SYSTEM_LAYOUT } from "@lattice/systemstore";
+import { noteOf, putNote } from "./code/code-note.ts";
 import { decodeCursor, encodeCursor, type Code, type Cursor } from "./cursor.ts";
 import { IndexUpdater } from "./index-updater.ts";
 import type { WitnessLog } from "../log/log.ts";
@@ -22,9 +23,11 @@ export interface StateMetadataOptions {
   /** See `Cursor.isGuarded`. */
   readonly isGuarded: () => boolean;
   readonly isLayered: () => boolean;
+  /** Whether the rows stay those of the code that the cursor names; see `CodeGuard`. */
+  readonly keepsCode: () => boolean;
 }
 
-type Position = Pick<Cursor, "wseq" | "systemWseq" | "latestOp">;
+type Position = Pick<Cursor, "wseq" | "systemWseq" | "latestOp" | "isReplaying">;
 
 const CURSOR_KEY = utf8("cursor");
 const START: Position = { wseq: 0, systemWseq: 0, latestOp: ZERO_ID };
@@ -80,8 +83,11 @@ export class StateMetadata {
   /** Stores the sums and a position. Pass the result to `keep` after the commit. */
   write(table: (name: string) => Table, sums: PendingSums, at: Position): Cursor {
     assert(at.wseq <= at.systemWseq, "the store type's part is never ahead of the system table");
-    const cursor = { ...this.#cursorAt(at), ...(this.#options.isLayered() && { isLayered: true }) };
+    const { type, isLayered, keepsCode } = this.#options;
+    const cursor = { ...this.#cursorAt(at), ...(isLayered() && { isLayered: true }) };
+    if (keepsCode()) cursor.code = this.#cursor.code;
     const meta = table(META_TABLE);
+    if (this.#cursor.systemWseq === 0) putNote(meta, noteOf(type));
     const row = encodeCursor(cursor);
     meta.put(CURSOR_KEY, row);
     this.indexes.mark(meta, row);
@@ -108,7 +114,7 @@ export class StateMetadata {
     return true;
   }
 
-  #cursorAt({ wseq, systemWseq, latestOp }: Position): Cursor {
+  #cursorAt({ wseq, systemWseq, latestOp, isReplaying }: Position): Cursor {
     const { log, type, isGuarded } = this.#options;
     return {
       wseq,
@@ -117,6 +123,7 @@ export class StateMetadata {
       latestOp: wseq === 0 ? ZERO_ID : latestOp,
       code: codeOf(type),
       isGuarded: isGuarded(),
+      ...(wseq > 0 && isReplaying === true && { isReplaying }),
     };
   }
 }

@@ -31,6 +31,7 @@ import { PoisonReason, refusedBecause } from "./poison-reasons.ts";
 import type { Witnessed } from "../log/records.ts";
 import { SeenIndex } from "./seen-index.ts";
 import type { Sealable } from "../base/cipher.ts";
+import type { StepBudget } from "../base/step-budget.ts";
 import { CUT_SUM, POISON_TABLE, SEEN_TABLE, UNAGREED_SUM } from "../base/tables.ts";
 
 export interface WriteApplierOptions {
@@ -47,12 +48,12 @@ const FINAL: ReadonlySet<string | undefined> = new Set([
   PoisonReason.undecodable,
   PoisonReason.locked,
   PoisonReason.schemaAboveAgreed,
+  PoisonReason.outdated,
 ]);
 
 export class WriteApplier {
   readonly #options: WriteApplierOptions;
   #tx: AppTx | undefined;
-  #appliedCount = 0;
   readonly events: unknown[] = [];
 
   constructor(options: WriteApplierOptions) {
@@ -74,7 +75,6 @@ export class WriteApplier {
     const placed = type.layoutOf === undefined ? seeing : { ...seeing, layout: layout() };
     const op = type.tracksPeople === true && !isCut ? { ...placed, person: people[0] } : placed;
     const tx = this.#begin();
-    if (!isCut) this.#appliedCount += 1;
     try {
       const events = isCut ? (type.applyCut?.(tx, op) ?? []) : type.apply(tx, op);
       // Not a spread: the maximum number of arguments differs between machines.
@@ -93,14 +93,9 @@ export class WriteApplier {
     this.#options.sums.of(CUT_SUM).add(op.hash);
   }
 
-  /**
-   * Lets an ordered type replay once for all writes of this transaction, and returns how many others it had to apply
-   * again. It throws only if the storage fails.
-   */
-  settle(): number {
-    const { ordering } = this.#options.type;
-    if (ordering === undefined || this.#tx === undefined) return 0;
-    return Math.max(0, ordering.settle(this.#begin()) - this.#appliedCount);
+  /** See `Ordering.settle`. It throws only if the storage fails or the stack is full. */
+  settle(budget?: StepBudget): boolean {
+    return this.#options.type.ordering?.settle(this.#begin(), undefined, budget) === true;
   }
 
   /** Invalid rows can come from a forged snapshot. No rebuild would mend those, and only an open store can go back. */
@@ -137,6 +132,10 @@ export class WriteApplier {
   poison(id: IntentionId, reason: string): void {
     this.#poison.put(id, utf8(reason));
     if (reason === PoisonReason.schemaAboveAgreed) this.#options.sums.of(UNAGREED_SUM).add(sha256(id));
+  }
+
+  isOutdated(id: IntentionId): boolean {
+    return this.#reason(id) === PoisonReason.outdated;
   }
 
   #seeingAt({ intention, wseq }: Witnessed): Seeing {

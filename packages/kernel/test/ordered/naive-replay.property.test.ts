@@ -1,68 +1,26 @@
-/** Random reducers give the state of a naive replay on all members, with late writes, forks and cuts. */
-import { compareBytes, equalBytes, toHex, type Intention, type Signer } from "@lattice/model";
-import { defineOrderedStore, Refusal, type JsonState, type JsonWrite } from "@lattice/store";
+/** Random reducers give the state of a naive replay on all members, with late writes, forks, cuts and restarts. */
+import { equalBytes, toHex, type Intention } from "@lattice/model";
+import { defineOrderedStore, type JsonState, type JsonStoreType } from "@lattice/store";
 import { fuzzRuns, seededRandom } from "@lattice/testkit";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { picture } from "../../../../test/harness/stores/picture.ts";
-import type { Forged } from "../../../../test/harness/stores/world.ts";
+import { memoryLog, memoryState, type Forged } from "../../../../test/harness/stores/world.ts";
+import type { Offered, Replica } from "../../src/index.ts";
 import { deliver, type Random } from "../oracle.ts";
 import { ann, anyOp, ben, OrderedTeam, phone } from "./ordered-team.ts";
+import { anyProgram, naiveReplay, reducerOf, type Reducer, type Written } from "./random-reducer.ts";
 
-interface Op {
-  readonly key: string;
-  readonly n: number;
-}
-type Writer = Pick<JsonWrite, "id" | "author" | "person" | "role">;
-type Reducer = (state: JsonState<number>, op: Op, write: Writer) => void;
-
-const STEPS = {
-  mix: (state, { key, n }) => state.set(key, ((state.get(key) ?? 1) * 31 + n) % 1009),
-  copy: (state, { key, n }) => state.set(`k${n % 4}`, state.get(key) ?? -1),
-  drop: (state, { key }) => state.delete(key),
-  push: (state, { n }, { id }) => state.set(`queue:${id}`, n),
-  pop: (state) => state.delete(state.entries("queue:")[0]?.[0] ?? ""),
-  count: (state, { key }) => state.set(key, state.entries().length),
-  vote: (state, { n }, { person, role }) => state.set(`${role} ${person}`, n),
-  sign: (state, { key }, { author }) => state.set(author, state.get(key) ?? 0),
-  clear(state) {
-    for (const [key] of state.entries("k")) state.delete(key);
-  },
-  refuse(state, { key, n }) {
-    if (((state.get(key) ?? 0) + n) % 3 === 0) throw new Refusal("no");
-  },
-  crash(state, { key }) {
-    if ((state.get(key) ?? 1) % 4 === 0) throw new TypeError("a bug");
-  },
-} satisfies Record<string, Reducer>;
-
-/** Each operation runs one of the branches. */
-const anyProgram = fc.array(
-  fc.array(fc.constantFrom(...(Object.keys(STEPS) as (keyof typeof STEPS)[])), {
-    minLength: 1,
-    maxLength: 4,
-  }),
-  { minLength: 1, maxLength: 5 },
-);
-
-interface Written {
-  readonly signer: Signer;
-  readonly intention: Intention;
-  readonly op: Op;
-}
-
-it("random reducers give the state of a naive replay on all members", () => {
-  fc.assert(
-    fc.property(anyProgram, fc.nat(), fc.integer({ min: 1, max: 100 }), (program, seed, count) => {
-      const apply: Reducer = (state, op, write) => {
-        for (const step of program[op.n % program.length]!) STEPS[step](state, op, write);
-      };
+it("random reducers give the state of a naive replay on all members", async () => {
+  await fc.assert(
+    fc.asyncProperty(anyProgram, fc.nat(), fc.integer({ min: 1, max: 100 }), async (program, seed, count) => {
+      const apply = reducerOf(program);
       const read = (state: Pick<JsonState, "entries">) => Object.fromEntries(state.entries());
       const type = defineOrderedStore({ type: "test:random", op: anyOp, apply, read });
       const team = new OrderedTeam(type);
       const random = seededRandom(seed);
-      const { forged, counting } = randomHistory(team, random, count);
-      const expected = naiveReplay(apply, counting);
+      const { forged, counting } = randomHistory(team, { random, count, apply });
+      const expected = naiveReplay(counting);
       const copies = [1, 5, 200].map((batchMax) => {
         const replica = team.copy();
         for (const batch of deliver(forged, random, { duplicates: true, tipSigned: false, batchMax }))
@@ -70,6 +28,10 @@ it("random reducers give the state of a naive replay on all members", () => {
         return replica;
       });
       copies.push(team.copy(...forged.map((each) => [each])));
+      for (const batchMax of [3, 200]) {
+        const batches = deliver(forged, random, { duplicates: true, tipSigned: false, batchMax });
+        copies.push(await interruptedCopy(team, { type: inTinySlices(type, random), batches, random }));
+      }
       const rebuilt = team.copy(forged);
       rebuilt.projection.clear();
       for (const copy of [...copies, rebuilt]) {
@@ -83,8 +45,51 @@ it("random reducers give the state of a naive replay on all members", () => {
   );
 });
 
+/** Each slice of a replay ends after a few rows. */
+function inTinySlices(type: JsonStoreType, random: Random): JsonStoreType {
+  const ordering = type.ordering!;
+  const settle: typeof ordering.settle = (tx, onFault) => {
+    let left = 1 + random(12);
+    return ordering.settle(tx, onFault, {
+      get isSpent() {
+        return left <= 0;
+      },
+      spendOnRow: () => void (left -= 1),
+    });
+  };
+  return { ...type, ordering: { ...ordering, settle } };
+}
+
+/** Batches, restarts and crashes come between the slices. Whenever the state can be read, it must be a whole one. */
+async function interruptedCopy(
+  team: OrderedTeam,
+  { type, batches, random }: { type: JsonStoreType; batches: Iterable<readonly Offered[]>; random: Random },
+): Promise<Replica> {
+  const log = memoryLog(team.world);
+  let state = memoryState(type);
+  let replica = team.world.replica({ type, log, state });
+  for (const batch of [team.founding, ...batches]) {
+    replica.ingest(batch);
+    for (let left = random(8); left > 0; left--) {
+      replica.catchUp();
+      if (random(3) === 0) await state.flush();
+      if (random(4) > 0) continue;
+      if (random(2) === 0) state = state.crash();
+      replica = team.world.replicaBeforeCatchUp({ type, log, state });
+      // A store folds the system ops before it opens.
+      while (replica.projection.isSystemBehind) replica.catchUp();
+    }
+    if (replica.gate.check("read") === undefined)
+      expect(replica.projection.app.table("replay").count()).toBe(0);
+  }
+  return replica;
+}
+
 /** Each device has its own clock, and sometimes forks. `counting` lacks the writes that a removal cuts. */
-function randomHistory(team: OrderedTeam, random: Random, count: number) {
+function randomHistory(
+  team: OrderedTeam,
+  { random, count, apply }: { random: Random; count: number; apply: Reducer },
+) {
   const forged: Forged[] = [];
   let counting: Written[] = [];
   for (const signer of [ann, phone, ben]) {
@@ -96,7 +101,7 @@ function randomHistory(team: OrderedTeam, random: Random, count: number) {
       // A fork can repeat a write exactly.
       if (chain.some(({ id }) => equalBytes(id, made.intention.id))) continue;
       chain.push(made.intention);
-      own.push({ signer, intention: made.intention, op });
+      own.push({ signer, intention: made.intention, op, apply });
       forged.push(made);
     }
     const kept = random(3) === 0 ? chain[random(chain.length)] : undefined;
@@ -111,30 +116,4 @@ function randomHistory(team: OrderedTeam, random: Random, count: number) {
     counting = [...counting, ...own.filter(({ intention }) => kept === undefined || isKept(intention, kept))];
   }
   return { forged, counting };
-}
-
-function naiveReplay(apply: Reducer, writes: readonly Written[]) {
-  let rows = new Map<string, number>();
-  const refused: string[] = [];
-  for (const { signer, intention, op } of writes.toSorted((a, b) =>
-    compareBytes(a.intention.id, b.intention.id),
-  )) {
-    const next = new Map(rows);
-    const state: JsonState<number> = {
-      get: (key) => next.get(key),
-      set: (key, value) => void next.set(key, value),
-      delete: (key) => void next.delete(key),
-      entries: (prefix = "") =>
-        [...next].filter(([key]) => key.startsWith(prefix)).sort(([a], [b]) => (a < b ? -1 : 1)),
-    };
-    const id = toHex(intention.id);
-    const [person, role] = signer === ben ? [ben, "writer" as const] : [ann, "admin" as const];
-    try {
-      apply(state, op, { id, author: toHex(signer.publicKey), person: toHex(person.publicKey), role });
-      rows = next;
-    } catch {
-      refused.push(id);
-    }
-  }
-  return { value: Object.fromEntries(rows), refused };
 }

@@ -90,6 +90,15 @@ export class OrderedTeam {
     return this.#note(owner, this.world.forge(owner, prev, { ops, condition: tips, timestamp }));
   }
 
+  /** The owner writes any ops, such as a raise. They are dated like those of `write`. */
+  writeAsOwner(ops: Uint8Array, ms: number): Forged {
+    const { owner } = this.world;
+    const prev = this.tipOf(owner);
+    const time = hlcFromMs(START_MS + 1 + ms);
+    const timestamp = time > prev.timestamp ? time : ((prev.timestamp + 1n) as Hlc);
+    return this.#note(owner, this.world.forge(owner, prev, { ops, timestamp }));
+  }
+
   /** A copy that has the founding, and then each of these batches. */
   copy(...batches: (readonly Forged[])[]): Replica {
     const replica = this.world.replica();

@@ -56,7 +56,7 @@ function countingTree() {
   const type: JsonStoreType = {
     ...tree,
     apply: (tx, op) => tree.apply(counted(tx), op),
-    ordering: { ...tree.ordering!, settle: (tx) => tree.ordering!.settle(counted(tx)) },
+    ordering: { ...tree.ordering!, settle: (tx, ...rest) => tree.ordering!.settle(counted(tx), ...rest) },
   };
   const costOf = (work: () => unknown): typeof counts => {
     Object.assign(counts, { calls: 0, rows: 0 });
@@ -115,13 +115,13 @@ describe("a tree", () => {
     expect(costOf(() => receive(copy, his)).calls).toBeLessThanOrEqual(200);
   });
 
-  it("applies each write only a few times when it rebuilds two interleaved runs, or cuts one", () => {
+  it("applies each write once when it rebuilds two interleaved runs, or cuts one", () => {
     const { team, run, costOf } = countingTree();
     const copy = team.copy(run(ann, 3_000), run(ben, 3_000));
     copy.projection.clear();
-    expect(costOf(() => picture(copy)).calls).toBeLessThan(3 * 6_000);
+    expect(costOf(() => picture(copy)).calls).toBe(6_000);
     const removal = team.remove(ben, team.world.first);
-    expect(costOf(() => receive(copy, [removal])).calls).toBeLessThan(3 * 3_000);
+    expect(costOf(() => receive(copy, [removal])).calls).toBeLessThanOrEqual(3_000);
     expect(copy.projection.cutCount()).toBe(3_000);
   });
 });

@@ -4,7 +4,7 @@ import { checkpoint, weaver } from "@lattice/proto";
 import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { partOf } from "../../../../test/harness/part-of.ts";
-import { Device } from "../../../../test/harness/stores/device.ts";
+import { StoreHolder } from "../../../../test/harness/stores/store-holder.ts";
 import { STEP_BYTES } from "../../src/base/limits.ts";
 import { checkpointIn } from "../../src/prune/checkpoint-in.ts";
 import {
@@ -74,7 +74,7 @@ describe("among checkpoints", () => {
 });
 
 it("a root has the checkpoints of its admins, of which those beyond a cut do not count", async () => {
-  const ann = await Device.found("ann");
+  const ann = await StoreHolder.found("ann");
   const ben = await ann.admit("ben", Role.ADMIN);
   const cy = await ann.admit("cy");
   for (const device of [ann, cy, ben]) await device.root.submitNote(checkpointOp(givenOf(device.name)));
@@ -91,7 +91,7 @@ it("a root has the checkpoints of its admins, of which those beyond a cut do not
 });
 
 it("a checkpoint changes the version of the root's ops, and a write does not", async () => {
-  const ann = await Device.found("ann");
+  const ann = await StoreHolder.found("ann");
   const before = systemVersion(ann.root);
   await ann.put("k", "v");
   expect(systemVersion(ann.root)).toBe(before);

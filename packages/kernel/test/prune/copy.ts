@@ -4,7 +4,7 @@ import { sha256, utf8 } from "@lattice/model";
 import { checkpoint } from "@lattice/proto";
 import type { Storage } from "@lattice/storage";
 import type { StoreType } from "@lattice/store";
-import { Device } from "../../../../test/harness/stores/device.ts";
+import { StoreHolder } from "../../../../test/harness/stores/store-holder.ts";
 import { logOf } from "../../../../test/harness/stores/team.ts";
 import type { Offered, Store } from "../../src/index.ts";
 import type { SwitchOptions } from "../../src/prune/switch-store.ts";
@@ -16,14 +16,14 @@ type Type = StoreType<KvStoreClient>;
 export type Parts = readonly Uint8Array[];
 
 export class Copy {
-  readonly device: Device;
+  readonly device: StoreHolder;
   readonly #type: Type;
   readonly #genesis: Offered;
   store: Store<KvStoreClient>;
   /** What the last switch has lost. */
   lost: readonly string[] = [];
 
-  private constructor(device: Device, type: Type, store: Store<KvStoreClient>) {
+  private constructor(device: StoreHolder, type: Type, store: Store<KvStoreClient>) {
     this.device = device;
     this.#type = type;
     this.store = store;
@@ -35,14 +35,15 @@ export class Copy {
     keys: string,
     { type = kvstore, isEncrypted = false }: { type?: Type; isEncrypted?: boolean } = {},
   ) {
-    const device = await Device.found("ann", { isEncrypted });
+    const device = await StoreHolder.found("ann", { isEncrypted });
     return await new Copy(device, type, await device.createChild(type, { windowMs: 60_000 })).put(keys);
   }
 
   /** Another copy with the log so far: of a new writer, or of this device's backup. */
   async copyFor(name: string, type = this.#type): Promise<Copy> {
     const { device: own } = this;
-    const device = name === own.name ? await new Device(name, own).open(own.all()[0]) : await own.admit(name);
+    const device =
+      name === own.name ? await new StoreHolder(name, own).open(own.all()[0]) : await own.admit(name);
     await device.pull(own);
     await this.store.reconsider();
     return await new Copy(device, type, await device.openChild(type, this.#genesis)).pull(this);

@@ -127,6 +127,13 @@ export class SealedCircle implements Circle {
     return keyring.get(keyId)?.open(sealed, originOf(place, author));
   }
 
+  /** Those that this device holds, newest first. Throws if it is outside. */
+  keys(): StoreKey[] {
+    const { view, keyring, isInside } = this.#current;
+    if (!isInside) throw outsideError(this.address);
+    return view.offers.flatMap(({ keyId }) => keyring.get(keyId) ?? []);
+  }
+
   lacksKeys(): boolean {
     return this.#missing.size > 0;
   }

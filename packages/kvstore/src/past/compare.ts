@@ -32,17 +32,17 @@ type Context = QueryContext<KvOp>;
 
 const NEW_KEY: Comparison = { same: false, conflicted: false, deleted: false, earlier: false };
 
-export function compare(context: Context, { pairs }: CompareRequest): CompareReply {
+export function compare(context: Context, { pairs, skipHistory = false }: CompareRequest): CompareReply {
   if (pairs.length > COMPARE_COUNT_MAX)
     throw new LatticeError(
       "too-large",
       `at most ${COMPARE_COUNT_MAX} pairs can be compared at once: split them`,
     );
   const bounded = withBoundedLog(context);
-  return { comparisons: pairs.map((pair) => comparePair(bounded, pair)) };
+  return { comparisons: pairs.map((pair) => comparePair(bounded, pair, { skipHistory })) };
 }
 
-function comparePair(context: Context, pair: Pair): Comparison {
+function comparePair(context: Context, pair: Pair, { skipHistory }: { skipHistory: boolean }): Comparison {
   checkKey(pair.key);
   checkValue(pair.key, pair.value);
   const register = readRegister(readRegisters(context.read, KEYS), pair.key);
@@ -57,7 +57,7 @@ function comparePair(context: Context, pair: Pair): Comparison {
     version,
     ...contentFields({ value: shown.value.slice(0, COMPARE_VALUE_BYTES_MAX), file: shown.file }),
     conflicted,
-    earlier: hadValue(context, pair),
+    earlier: !skipHistory && hadValue(context, pair),
   };
 }
 

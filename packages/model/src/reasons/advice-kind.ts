@@ -1,4 +1,8 @@
-/** Everything that a reason can advise. Each edge has its own words for these; see `Wording`. */
+/**
+ * Everything that a reason can advise. Each edge has its own words for these; see `Wording`.
+ *
+ * A kind names a remedy, and not a sentence. If a remedy has a kind already, fit the sentence to its words.
+ */
 export type AdviceKind =
   // Stores.
   | "list-stores"
@@ -9,6 +13,7 @@ export type AdviceKind =
   | "copy-with-right-time"
   | "invite-to-copy"
   | "upgrade"
+  | "accept-changes"
   /** The subject is the name of the archived store, if that is one above. */
   | "unarchive"
   /** The subject, if any, is a team of the account. */
@@ -17,13 +22,11 @@ export type AdviceKind =
   | "end-root"
   | "end-child"
   | "delete-store"
-  | "delete-copy"
   | "show-children"
   | "choose-children"
   | "fetch-children"
   | "show-history"
   | "show-held-writes"
-  | "list-held-writes"
   | "show-log"
   // Repair and backup.
   | "verify"
@@ -48,7 +51,6 @@ export type AdviceKind =
   | "copy-with-window"
   // Sync and files.
   | "sync"
-  | "await-sync"
   | "await-copy"
   /** The subject is the name of the keeper that lacks a write. */
   | "stay-online"
@@ -71,18 +73,17 @@ export type AdviceKind =
   | "add-owner"
   | "hand-over"
   | "ask-readmission"
-  /** The subject of these three is a former member, in a form that a readmission accepts. */
+  /** The subject of these two is a former member, in a form that a readmission accepts. */
   | "readmit"
-  | "readmit-to-sync"
   | "readmit-or-revoke"
   | "keep-admitted"
   | "repeat-changes"
-  /** The subject of these two is a member. */
+  /** The subject of these three is a member. */
   | "revoke"
   | "keep-writes"
+  | "keep-private-writes"
   // People.
   | "add-device"
-  | "list-devices"
   /** The subject is the name of the device. */
   | "remove-device"
   | "create-phrase"
@@ -121,12 +122,8 @@ export type AdviceKind =
   | "show-node"
   | "show-its-node"
   | "connect"
-  | "connect-to-address"
   | "connect-back"
-  | "connect-privately"
-  | "connect-by-hand"
   | "diagnose-node"
-  | "diagnose-store"
   | "diagnose-sync"
   | "diagnose-member"
   // A refusal that the caller can override.
@@ -139,10 +136,7 @@ export type AdviceKind =
   | "start-node"
   | "use-running-node"
   | "other-directory"
-  | "usable-directory"
   | "load-type"
-  | "load-module"
-  | "reload-modules"
   | "other-port"
   | "listen-for-others"
   | "skip-port-mapping"
@@ -150,7 +144,6 @@ export type AdviceKind =
   /** The subject is the name of a member. */
   | "enable-relay"
   | "raise-relay-quota"
-  | "listen-for-pages"
   | "admit-pages"
   | "larger-heap"
   | "trust-proxy"
@@ -158,6 +151,7 @@ export type AdviceKind =
   | "keeper-import"
   | "keeper-final-import"
   | "keeper-export"
+  | "keeper-new-backup"
   | "keeper-undo-token-key"
   | "other-browser-port"
   | "serve-web"

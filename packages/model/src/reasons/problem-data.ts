@@ -25,8 +25,8 @@ export interface ProblemData {
   "device-retired": { device: string };
   "many-devices": { count: number };
   /** Without a `cause`, the member has left, or has removed a device. */
-  "group-link-ended": { member: string; cause?: "lower-role" };
-  "would-end-link": { member: string };
+  "group-link-ended": { member: string; cause?: "lower-role" | "removal" };
+  "would-end-link": { member: string; cause?: "lower-role" | "removal" };
   "device-still-in-account": { device: string; key: string; team: string };
   "device-still-in-team": { device: string; key: string; team: string };
   "link-for-account": Nothing;
@@ -92,6 +92,8 @@ export interface ProblemData {
   "would-cut": { member: string; count: number };
   "writes-cut": { count: number };
   "writes-missed": { member: string; count: number };
+  "writes-unreadable": { member: string; count: number };
+  "states-differ": { member: string };
   "members-offline": { team: string };
   "team-deleted": { team: string; id: string };
   "team-archived": { team: string };

@@ -18,7 +18,7 @@
  */
 import { rmSync, statfsSync, statSync, truncateSync } from "node:fs";
 import { dirname } from "node:path";
-import { assert, LatticeError } from "@lattice/model";
+import { assert, LatticeError, systemErrorName } from "@lattice/model";
 import { system } from "@lattice/system";
 import type { Transaction } from "lmdb";
 import { SPARE_MAP_BYTES } from "../limits.ts";
@@ -232,6 +232,7 @@ export class LmdbFile implements TableSource, IdleFile {
       const tables = new Map(names.map((name) => [name, databases.rowBytes(name)]));
       return { file: this.bytes, used: databases.usedBytes, tables };
     } catch (error) {
+      if (systemErrorName(error) === "ENOENT") throw wasMoved(this.path);
       throw this.faultOf(error);
     }
   }

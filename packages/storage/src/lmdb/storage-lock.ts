@@ -14,7 +14,7 @@ import { LatticeError } from "@lattice/model";
 import { system } from "@lattice/system";
 import { makeDirectory } from "../durable-files.ts";
 import { isAt, openLocked } from "../locked-file.ts";
-import { refuseNetworkDisk } from "../network-disk.ts";
+import { refuseNetworkDisk } from "../mounts/network-disk.ts";
 import { toLatticeError } from "./fault.ts";
 
 export interface StorageLockOptions {

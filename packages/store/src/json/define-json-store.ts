@@ -9,17 +9,37 @@ import {
 } from "@lattice/model";
 import type { CommandContext } from "../context.ts";
 import { defineStore } from "../define-store.ts";
+import type { Effect } from "../effect.ts";
 import { Refusal, type StateReader } from "../state.ts";
-import { decodeOp, engineOf, parse, TABLE, type Engine, type Payload } from "./engine.ts";
-import type { JsonStoreDefinition, JsonStoreType } from "./json-definition.ts";
+import { acceptingVersion, type VersionedPayload } from "./accepting-version.ts";
+import {
+  decodeOp,
+  engineOf,
+  isFence,
+  parse,
+  TABLE,
+  type Engine,
+  type Payload,
+  type Trial,
+} from "./engine.ts";
+import { inherit, type Definition } from "./inherit.ts";
+import type {
+  Inherited,
+  JsonStoreDefinition,
+  JsonStoreType,
+  JsonVersion,
+  WithInherited,
+} from "./json-definition.ts";
 import { answersOf, resultText, type Answering, type JsonQueries, type QueriesOf } from "./json-queries.ts";
 import { readMethods } from "./read-methods.ts";
+import { resultsOf } from "./results-of.ts";
+import { samplesOf } from "./samples-of.ts";
 import { jsonService } from "./json-service.ts";
 import { decodeEntry, jsonReader, jsonState, type JsonStateReader } from "./json-state.ts";
 import { jsonText } from "./json-text.ts";
 import { DEPTH_MAX, tooLong, validateToStore, type Verdict } from "./validate.ts";
-
-type Definition = JsonStoreDefinition<any, any, unknown>;
+import { ignoredField } from "./ignored-field.ts";
+import { contains, fit, rulesOf, schemaOf, versionsOf } from "./versions.ts";
 
 /** Finds the ids of writes in JSON, also after an escape that ends in a hex digit. A node ignores any other text that looks like one. */
 const ID = /(?<=[^\da-f]|\\[bf]|\\u....)[\da-f]{80}(?![\da-f])/g;
@@ -34,20 +54,31 @@ const ID = /(?<=[^\da-f]|\\[bf]|\\u....)[\da-f]{80}(?![\da-f])/g;
  *       read: (state): number => state.get("total") ?? 0,
  *     });
  */
-export function defineJsonStore<Input extends object, Op, Value, Row = any, Schemas = {}, Results = {}>(
-  definition: JsonStoreDefinition<Input, Op, Value, Row, Schemas, Results>,
-): JsonStoreType<Input, Value, QueriesOf<Schemas, Results>> {
+export function defineJsonStore<
+  Previous extends JsonStoreType = never,
+  Input extends object = Inherited<Previous>["input"],
+  Op = Inherited<Previous>["op"],
+  Value = Inherited<Previous>["value"],
+  Row = any,
+  Schemas = {},
+  Results = {},
+>(
+  definition: JsonVersion<JsonStoreDefinition<Input, Op, Value, Row, Schemas, Results>, Previous>,
+): JsonStoreType<Input, Value, WithInherited<Previous, QueriesOf<Schemas, Results>>, Op> {
   return jsonStoreOf(definition, engineOf);
 }
 
 /** Defines a JSON type with the given kind of engine. */
-export function jsonStoreOf<Input extends object, Op, Value, Row, Queries extends JsonQueries>(
-  definition: JsonStoreDefinition<Input, Op, Value, Row>,
+export function jsonStoreOf<Input extends object, Value, Queries extends JsonQueries>(
+  given: { readonly previous?: JsonStoreType },
   makeEngine: (definition: Definition) => Engine,
 ): JsonStoreType<Input, Value, Queries> {
-  checkDefinition(definition);
+  checkDefinition(given);
+  const definition = inherit(given, makeEngine !== engineOf);
+  if ((definition as Partial<Definition>).op?.["~standard"] === undefined)
+    throw invalid(definition, "op must be a Standard Schema, such as z.object({ … })");
   const engine = makeEngine(definition);
-  const { type, schema = 1, layout = 1, tracksSeen, window, recreate, convertRow, describe } = definition;
+  const { type, schema = 1, layout = 1, window, recreate, convertRow, describe } = definition;
   if (window !== undefined && recreate === undefined)
     throw invalid(definition, "a team cannot be copied after its window has passed: define recreate");
   const encode = (op: Input): Payload => encodeOp(definition, engine, op);
@@ -63,14 +94,19 @@ export function jsonStoreOf<Input extends object, Op, Value, Row, Queries extend
     schema,
     layout,
     ...engine.hooks,
+    ...(definition.earlier && {
+      oldestSchema: schemaOf(versionsOf(definition)[0]!),
+      schemaOf: ({ op }: Payload, storeSchema: number) =>
+        storeSchema < schema ? fit(engine.rules, parse(op), storeSchema).schema : schema,
+    }),
     replaceIds: ({ op }, newIdOf) => ({ op: op.replace(ID, (id) => toHex(newIdOf(fromHex(id)!))) }),
-    ...(tracksSeen && { idsInState }),
+    ...(engine.hooks.tracksSeen === true && { idsInState }),
     // A copy must carry all that the state holds, which may be deeper than one new operation.
     ...(recreate && {
       recreate: (read) =>
         Array.from(recreate(readerOf(read)), (op) => encodeOp(definition, engine, op, APPLIED_DEPTH_MAX)),
     }),
-    ...(describe && { describe: (op) => describe(decodeOp(definition, op) as Op) }),
+    ...(describe && { describe: (op, opSchema) => effectsOf(rulesOf(definition, opSchema), op) }),
     convertRow:
       convertRow &&
       ((tx, { key, value }, from) => convertRow(jsonState(tx.table(TABLE)), decodeEntry([key, value]), from)),
@@ -92,16 +128,32 @@ export function jsonStoreOf<Input extends object, Op, Value, Row, Queries extend
   const emptyResult = (name: string, args: unknown): unknown =>
     JSON.parse(queryOf(name).answer(undefined, encodeArgs(name, args).args));
   return Object.assign(defined, {
-    json: { service, encode, encodeArgs, empty, emptyResult, contentOf, window },
+    results: resultsOf(definition, engine),
+    samples: samplesOf(definition),
+    json: {
+      service,
+      encode,
+      fit: (op: string, storeSchema: number) => wholeOp(definition, engine, op, storeSchema).payload,
+      encodeArgs,
+      empty,
+      emptyResult,
+      contentOf,
+      acceptingVersion: (trial: Trial, op: Payload) => acceptingVersion(engine, trial, op),
+      window,
+      previous: given.previous,
+      definition,
+    },
   });
 }
 
-function checkDefinition(definition: Definition): void {
-  checkOptions("defineJsonStore", definition, {
-    type: "string",
+function checkDefinition(given: { readonly previous?: unknown }): void {
+  const isLater = typeof given === "object" && given !== null && "previous" in given;
+  checkOptions<unknown>("defineJsonStore", given, {
+    type: isLater ? "string?" : "string",
+    previous: "any?",
     op: "any?",
-    apply: "function",
-    read: "function",
+    apply: isLater ? "function?" : "function",
+    read: isLater ? "function?" : "function",
     queries: "object?",
     tracksSeen: "boolean?",
     tracksPeople: "boolean?",
@@ -113,9 +165,6 @@ function checkDefinition(definition: Definition): void {
     convertRow: "function?",
     describe: "function?",
   });
-  const { op } = definition as Partial<Definition>;
-  if (op?.["~standard"] === undefined)
-    throw invalid(definition, "op must be a Standard Schema, such as z.object({ … })");
 }
 
 /** Tries the operation first, because `context.submit` also resolves if `apply` rejects it. */
@@ -125,9 +174,9 @@ async function submit(
   context: CommandContext<Payload>,
   text: string,
 ): Promise<object> {
-  const payload = payloadOf(definition, tooLong(text) ?? validateToStore(engine.op, parse(text || "{}")));
+  const { schema, payload } = wholeOp(definition, engine, text, context.schema);
   try {
-    engine.tryOut(context, payload);
+    engine.tryOut(context, payload, schema);
   } catch (error) {
     if (error instanceof Refusal) throw invalid(definition, error.message);
     if (isStackOverflow(error))
@@ -140,6 +189,26 @@ async function submit(
   return engine.refusals === undefined ? {} : { id: toHex(id) };
 }
 
+/** Refuses a field that the schema would drop, because the caller may have a later version of the type than this node. */
+function wholeOp(
+  definition: Definition,
+  { rules }: Engine,
+  text: string,
+  storeSchema: number | undefined,
+): VersionedPayload {
+  const excess = tooLong(text);
+  if (excess !== undefined) throw invalidOp(definition, excess);
+  const input = parse(text || "{}");
+  const { schema, verdict } = fit(rules, input, storeSchema);
+  const payload = payloadOf(definition, verdict);
+  const isKept = verdict.problem === undefined && contains(verdict.value, input);
+  const field = isKept ? undefined : ignoredField(rules.op, input);
+  if (field === undefined) return { schema, payload };
+  throw invalidOp(definition, {
+    problem: `version ${schemaOf(rules)} has no field "${field}": leave it out, or update the type on this node`,
+  });
+}
+
 /** Stores the schema's result, so that only the author works out a default. */
 function encodeOp(
   definition: Definition,
@@ -147,13 +216,21 @@ function encodeOp(
   op: unknown,
   depthMax: number = DEPTH_MAX,
 ): Payload {
-  return payloadOf(definition, validateToStore(engine.op, op, depthMax));
+  return payloadOf(definition, validateToStore(engine.rules.op, op, depthMax));
 }
 
 function payloadOf(definition: Definition, verdict: Verdict): Payload {
   if (verdict.problem === undefined) return { op: JSON.stringify(verdict.value) };
+  throw invalidOp(definition, verdict);
+}
+
+function invalidOp({ type }: Definition, verdict: Verdict & { problem: string }): LatticeError {
   const code = verdict.excess === "size" ? "too-large" : "invalid-argument";
-  throw new LatticeError(code, `${definition.type}: invalid operation: ${verdict.problem}`);
+  return new LatticeError(code, `${type}: invalid operation: ${verdict.problem}`);
+}
+
+function effectsOf(rules: Definition, payload: Payload): readonly Effect[] {
+  return isFence(rules, payload) ? [] : (rules.describe?.(decodeOp(rules, payload)) ?? []);
 }
 
 function valueOf(definition: Definition, read: StateReader | undefined): string {

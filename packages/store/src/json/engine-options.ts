@@ -18,6 +18,10 @@ export interface EngineOptions<Input = any, Op = any, Row = any> {
   /** Lets `apply` read `write.person`. An ordered type always may. */
   readonly tracksPeople?: boolean;
   readonly applyCut?: (state: JsonState<Row>, op: Op, write: Omit<JsonWrite, "role" | "person">) => void;
+  /** The number of this version. Default: 1, or one more than that of `previous`. */
+  readonly schema?: number;
+  /** The options of the version before this one. */
+  readonly earlier?: EngineOptions | undefined;
 }
 
 /** The write that carries an operation. */

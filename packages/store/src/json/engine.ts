@@ -5,23 +5,27 @@ import type { StoreDefinition } from "../define-store.ts";
 import { Refusal, type Op, type StateReader, type StateTx } from "../state.ts";
 import type { EngineOptions, JsonWrite } from "./engine-options.ts";
 import { assertApplicable, draftOf, jsonReader, jsonState } from "./json-state.ts";
-import { depthOf, validate, type Validator } from "./validate.ts";
+import { depthOf, validate } from "./validate.ts";
+import { rulesOf, versionsOf } from "./versions.ts";
 
 export type Payload = { op: string };
 
 /** The table that `apply` and `read` see. */
 export const TABLE = "json";
 
+/** Who would write an operation, and into which state. */
+export type Trial = Pick<CommandContext<Payload>, "author" | "person" | "role" | "read">;
+
 export interface Engine {
-  /** The schema of operations, with the limits of this engine. */
-  readonly op: Validator;
+  /** The newest version. The `op` of each version has the limits of this engine. */
+  readonly rules: EngineOptions;
   /** Its part of the store's definition. */
   readonly hooks: Pick<
     StoreDefinition<unknown, Payload, true>,
     "tables" | "tracksSeen" | "tracksPeople" | "ordering" | "apply" | "applyCut" | "undo"
   >;
-  /** Throws what `apply` would throw for this operation now, and changes nothing. */
-  readonly tryOut: (context: CommandContext<Payload>, payload: Payload) => void;
+  /** Throws what `apply` would throw for an operation of this schema now, and changes nothing. */
+  readonly tryOut: (trial: Trial, payload: Payload, schema: number) => void;
   /** Lists the operations that are refused at present, newest first. Only the engine of an ordered type has it. */
   readonly refusals?: (read: StateReader, filter: RefusalFilter) => RefusedOp[];
 }
@@ -46,26 +50,31 @@ export interface RefusedOp<Op = unknown> {
 }
 
 export function engineOf(options: EngineOptions): Engine {
-  const { apply, applyCut, tracksSeen = false, tracksPeople = false } = options;
+  const versions = versionsOf(options);
   const applying =
-    (reduce: EngineOptions["apply"]) =>
+    (hook: "apply" | "applyCut") =>
     (tx: StateTx, op: Op<Payload>): true[] => {
+      const rules = rulesOf(options, op.schema);
+      const reduce = rules[hook];
+      if (reduce === undefined || isFence(rules, op.payload)) return [];
       const value = parse(op.payload.op);
       assertApplicable(value, op.payload.op.length);
-      assertDone(reduce(jsonState(tx.table(TABLE)), checkedOp(options, value), writeOf(options, op)));
+      assertDone(reduce(jsonState(tx.table(TABLE)), checkedOp(rules, value), writeOf(rules, op)));
       return [true];
     };
   return {
-    op: options.op,
+    rules: options,
     hooks: {
       tables: [TABLE],
-      tracksSeen,
-      tracksPeople,
-      apply: applying(apply),
-      ...(applyCut && { applyCut: applying(applyCut) }),
+      tracksSeen: versions.some(({ tracksSeen }) => tracksSeen),
+      tracksPeople: versions.some(({ tracksPeople }) => tracksPeople),
+      apply: applying("apply"),
+      ...(versions.some(({ applyCut }) => applyCut) && { applyCut: applying("applyCut") }),
     },
-    tryOut({ author, person, role, read }, payload) {
-      const write = writeOf(options, {
+    tryOut({ author, person, role, read }, payload, schema) {
+      const rules = rulesOf(options, schema);
+      const { apply, tracksPeople = false } = rules;
+      const write = writeOf(rules, {
         id: new Uint8Array(ID_BYTES).fill(0xff),
         author,
         person,
@@ -74,9 +83,14 @@ export function engineOf(options: EngineOptions): Engine {
       });
       // Only this trial complains, because a refusal of a logged write would change the state of existing stores.
       if (!tracksPeople) Object.defineProperty(write, "person", { get: refuseUntrackedPerson });
-      assertDone(apply(draftOf(jsonReader(read.table(TABLE))), decodeOp(options, payload), write));
+      assertDone(apply(draftOf(jsonReader(read.table(TABLE))), decodeOp(rules, payload), write));
     },
   };
+}
+
+/** Whether this is the empty write that follows a raise. It only makes older code pause. */
+export function isFence({ earlier }: EngineOptions, { op }: Payload): boolean {
+  return earlier !== undefined && op === "";
 }
 
 export function decodeOp(options: EngineOptions, { op }: Payload): unknown {

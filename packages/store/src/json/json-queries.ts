@@ -46,7 +46,7 @@ export interface Answering {
 
 type Run = (read: StateReader | undefined, args: any) => unknown;
 
-interface Query {
+export interface Query {
   readonly args: Validator;
   readonly read: (state: JsonStateReader, args: unknown) => unknown;
 }

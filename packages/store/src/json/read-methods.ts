@@ -38,6 +38,7 @@ function following(answer: Answer) {
       let last = answer(context.read, args);
       yield { value: last };
       for await (const _change of changes) {
+        if (context.isRebuilding?.() === true) continue;
         const value = answer(context.read, args);
         if (value !== last) yield { value: (last = value) };
       }

@@ -5,6 +5,7 @@ export type Verdict =
   | { readonly value: unknown; readonly problem?: undefined }
   | {
       readonly problem: string;
+      readonly issues?: readonly Issue[];
       /** The schema has given no verdict of its own. A full stack can be the reason. */
       readonly hasThrown?: boolean | undefined;
       /** The limit that the value passes. */
@@ -32,6 +33,8 @@ type Result =
 interface Issue {
   readonly message: string;
   readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+  /** The members of an enum. Zod lists them, but the standard does not ask for that. */
+  readonly values?: unknown;
 }
 
 /** Never throws: the value may come from anybody, and a refinement may not expect it. */
@@ -39,7 +42,9 @@ export function validate(schema: Validator, value: unknown): Verdict {
   try {
     const result = schema["~standard"].validate(value);
     if (!(result instanceof Promise))
-      return result.issues ? { problem: problemOf(result.issues), hasThrown: result.hasThrown } : result;
+      return result.issues
+        ? { problem: problemOf(result.issues), issues: result.issues, hasThrown: result.hasThrown }
+        : result;
     // Some libraries answer with a rejected promise when a refinement throws. The verdict below covers that.
     result.catch(() => undefined);
     return { problem: "its schema must answer at once, without a promise or an exception", hasThrown: true };
@@ -75,8 +80,21 @@ export function validateToStore(schema: Validator, input: unknown, depthMax: num
       };
 }
 
+/** Lists the parts of an object that a schema complains of. Like `validate`, it never throws. */
+export function invalidParts(schema: Validator, value: object): { path: string[]; choice: unknown }[] {
+  const verdict = validate(schema, value);
+  return (verdict.problem === undefined ? [] : (verdict.issues ?? [])).map((issue) => ({
+    path: pathOf(issue),
+    choice: Array.isArray(issue.values) ? issue.values[0] : undefined,
+  }));
+}
+
+function pathOf(issue: Issue | undefined): string[] {
+  return (issue?.path ?? []).map((part) => String(typeof part === "object" ? part.key : part));
+}
+
 function problemOf([first]: readonly Issue[]): string {
-  const path = (first?.path ?? []).map((part) => String(typeof part === "object" ? part.key : part));
+  const path = pathOf(first);
   return `${path.length > 0 ? `${path.join(".")}: ` : ""}${first?.message ?? "it is invalid"}`;
 }
 

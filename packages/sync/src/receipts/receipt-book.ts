@@ -7,7 +7,9 @@
  *     before that, because the channel is authenticated.
  */
 import { bytesKey, equalBytes, LatticeError, type Clock, type PubKey, type Signer } from "@lattice/model";
-import type { SharedStore } from "@lattice/kernel/internal";
+import type { SharedStore, StateSummary } from "@lattice/kernel/internal";
+import { sync } from "@lattice/proto";
+import { ReceiptStates, type SavedDifferences } from "./receipt-states.ts";
 import { equalTips, fitTips, isLater, signReceipt, verifyReceipt, type Receipt } from "./receipt.ts";
 
 export interface ReceiptBookOptions {
@@ -16,6 +18,7 @@ export interface ReceiptBookOptions {
   readonly clock: Clock;
   /** The receipts of other members from before the store was opened. */
   readonly saved: readonly Receipt[];
+  readonly differences?: SavedDifferences;
   /** While this returns true, this node's receipt names nothing. */
   readonly isWithdrawn?: () => boolean;
 }
@@ -25,6 +28,8 @@ export class ReceiptBook {
   readonly #others = new Map<string, Receipt>();
   readonly #verified = new WeakSet<Receipt>();
   #own: Receipt | undefined;
+  /** The summary in `#own`. */
+  #ownSummary: StateSummary | undefined;
   /** The greatest serial with this node's key. After a restored backup, it comes from the lost log. */
   #serial = 0;
   /**
@@ -32,9 +37,11 @@ export class ReceiptBook {
    * other tips and counts as later than `#own`. A new receipt must then replace it.
    */
   #isContradicted = false;
+  readonly states: ReceiptStates;
 
   constructor(options: ReceiptBookOptions) {
     this.#options = options;
+    this.states = new ReceiptStates(options.store, this.#others, options.differences);
     for (const receipt of options.saved) this.#others.set(bytesKey(receipt.member), receipt);
   }
 
@@ -48,15 +55,22 @@ export class ReceiptBook {
     return this.#others;
   }
 
-  /** Signs a new receipt unless the latest one describes the log. Throws if the store is closed. */
+  /** Signs a new receipt unless the latest one describes the log and the state. Throws if the store is closed. */
   renew(): void {
     const { store, signer, clock, isWithdrawn } = this.#options;
     const tips = isWithdrawn?.() === true ? [] : fitTips(store.history.durableTips());
-    if (!this.#isContradicted && this.#ownNames(tips)) return;
+    const summary = tips.length === 0 ? undefined : this.states.own();
+    // A node that has paused no longer shows what its summary says.
+    const isRetracted = this.#ownSummary !== undefined && store.gate.find("needs-update") !== undefined;
+    const isValid = !this.#isContradicted && !isRetracted && this.#ownNames(tips);
+    if (isValid && !this.#isNew(summary)) return;
+    const state = summary && store.state?.summaries.seal(summary);
+    if (isValid && state === undefined) return;
     const timeMs = Math.max(0, Math.floor(clock.now()));
     // The time makes the first receipt after a restart or a restored backup the latest one, unless the clock went back.
     const serial = Math.min(Math.max(timeMs, this.#serial + 1), Number.MAX_SAFE_INTEGER);
-    this.#own = signReceipt(signer, store.genesisHash, { copy: store.instance, serial, timeMs, tips });
+    this.#own = signReceipt(signer, store.genesisHash, { copy: store.instance, serial, timeMs, tips, state });
+    this.#ownSummary = state && summary;
     this.#serial = serial;
     this.#isContradicted = false;
   }
@@ -80,6 +94,12 @@ export class ReceiptBook {
     if (this.#verify(receipt)) return true;
     this.#others.delete(bytesKey(receipt.member));
     return false;
+  }
+
+  /** A state that is incomplete for a while is no news. */
+  #isNew(summary: StateSummary | undefined): boolean {
+    if (summary === undefined || this.#ownSummary === undefined) return summary !== undefined;
+    return !equalBytes(sync.StateSummary.toBinary(summary), sync.StateSummary.toBinary(this.#ownSummary));
   }
 
   #ownNames(tips: Receipt["tips"]): boolean {

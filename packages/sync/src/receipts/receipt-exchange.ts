@@ -42,6 +42,8 @@ export interface ReceiptExchangeOptions extends ReceiptBookOptions {
   readonly members: () => readonly PubKey[];
   /** Called with each new receipt of another member. */
   readonly onReceipt: (receipt: Receipt) => void;
+  /** Called when a member's state begins or ends to differ from this node's. */
+  readonly onDifference?: () => void;
   /** Called after each frame of receipts, even if none was new. */
   readonly onFrame?: (peer: PubKey) => void;
 }
@@ -70,10 +72,14 @@ export class ReceiptExchange {
     this.#shortcut = new Shortcut(this.book);
     this.#accepted.add(bytesKey(store.author));
     let seen = store.history.durableEnd;
+    let seenState = store.state?.summaries.version;
     store.listen({
       witnessed: () => {
-        if (store.history.durableEnd !== seen) this.#schedule();
+        // A rebuild changes the state without a write.
+        if (store.history.durableEnd !== seen || store.state?.summaries.version !== seenState)
+          this.#schedule();
         seen = store.history.durableEnd;
+        seenState = store.state?.summaries.version;
       },
       released: () => this.#schedule(),
     });
@@ -192,12 +198,18 @@ export class ReceiptExchange {
     recipient?.ask();
   }
 
+  /** Compares this node's state with some receipts, or with all. See `ReceiptStates`. */
+  compareStates(receipts?: readonly Receipt[]): void {
+    if (this.book.states.compare(receipts)) this.#options.onDifference?.();
+  }
+
   /** Sends now what waits for the timer. */
   #flush(): void {
     if (this.#cancelTimer === undefined) return;
     this.#stopTimer();
     try {
       this.book.renew();
+      this.compareStates();
       this.#wanted ??= this.#unconnected();
     } catch (error) {
       // The store is closed or damaged. It reports that itself, and its sessions end.
@@ -253,9 +265,15 @@ export class ReceiptExchange {
     recipient.noteReceived(receipt);
     if (!this.book.add(receipt, recipient.peer)) return;
     if (equalBytes(receipt.member, this.#options.store.author)) this.#schedule();
-    else this.#options.onReceipt(receipt);
+    else this.#noteNew(receipt);
     for (const each of this.#recipients)
       if (this.#cancelTimer === undefined && each.needs(key)) this.#schedule();
+  }
+
+  #noteNew(receipt: Receipt): void {
+    this.#options.onReceipt(receipt);
+    this.compareStates([receipt]);
+    if (this.book.states.needsResults(receipt)) this.#schedule();
   }
 
   #hurry(hops: number, from: ReceiptRecipient | undefined): void {

@@ -37,6 +37,7 @@ export interface Statement {
   readonly serial: number;
   readonly timeMs: number;
   readonly tips: readonly Tip[];
+  readonly state?: Uint8Array | undefined;
 }
 
 /** A statement, with the bytes that its member signed. */
@@ -46,7 +47,7 @@ export interface Receipt extends Statement, Readonly<sync.SignedReceipt> {
 
 export function signReceipt(signer: Signer, genesisHash: Hash, statement: Statement): Receipt {
   const fields = { ...statement, member: signer.publicKey, tips: [...statement.tips] };
-  const body = encodeMessage(sync.ReceiptBody, fields).slice();
+  const body = concatBytes(encodeWithoutTips(fields), encodeTips(fields.tips)).slice();
   return { ...fields, body, signature: signer.sign(signedBytes(genesisHash, body)) };
 }
 
@@ -61,14 +62,14 @@ export function decodeReceipt(signed: sync.SignedReceipt): Receipt | undefined {
   const body = new Uint8Array(signed.body);
   const signature = new Uint8Array(signed.signature);
   try {
-    const { member, copy, serial, timeMs, tips } = decodeBounded(
+    const { member, copy, serial, timeMs, tips, state } = decodeBounded(
       sync.ReceiptBody,
       body,
       FRAME_FIELD_COUNT_MAX,
     );
     if (member.length !== PUBKEY_BYTES || !tips.every(isTip) || fitTips(tips).length < tips.length)
       return undefined;
-    return { member: member as PubKey, copy, serial, timeMs, tips, body, signature };
+    return { member: member as PubKey, copy, serial, timeMs, tips, ...(state && { state }), body, signature };
   } catch {
     // The bytes are not a receipt. The caller decides whose fault that is.
     return undefined;
@@ -77,13 +78,12 @@ export function decodeReceipt(signed: sync.SignedReceipt): Receipt | undefined {
 
 /** Leaves out the tips, for a peer that has the same ones. */
 export function shorten(receipt: Receipt): sync.SignedReceipt {
-  return { body: sync.ReceiptBody.toBinary({ ...receipt, tips: [] }), signature: receipt.signature };
+  return { body: encodeWithoutTips(receipt), signature: receipt.signature };
 }
 
 /** Undoes `shorten`. The signature shows whether these are the right tips. */
 export function withTips({ body, signature }: sync.SignedReceipt, tips: readonly Tip[]): Receipt | undefined {
-  const rest = sync.ReceiptBody.toBinary(sync.ReceiptBody.create({ tips: [...tips] }));
-  return decodeReceipt({ body: concatBytes(body, rest), signature });
+  return decodeReceipt({ body: concatBytes(body, encodeTips(tips)), signature });
 }
 
 /** A receipt without tips says that its member no longer has the store, or is about to delete it. */
@@ -116,6 +116,15 @@ export function fitTips(tips: readonly Tip[]): readonly Tip[] {
 /** Whether the member may have more tips of one author than the `named` ones, which are in its receipt. */
 export function mayOmitTips({ tips }: Receipt, named: readonly Tip[]): boolean {
   return named.length === RECEIPT_BRANCHES_MAX || (named.length === 0 && tips.length === RECEIPT_TIPS_MAX);
+}
+
+function encodeWithoutTips({ state, ...rest }: Omit<Receipt, keyof sync.SignedReceipt>): Uint8Array {
+  return encodeMessage(sync.ReceiptBody, { ...rest, tips: [], ...(state && { state }) });
+}
+
+/** The tips end a body, although `state` has a higher number. Every release appends them to a short receipt. */
+function encodeTips(tips: readonly Tip[]): Uint8Array {
+  return encodeMessage(sync.ReceiptBody, { ...sync.ReceiptBody.create(), tips: [...tips] });
 }
 
 function isTip(tip: sync.Tip): tip is Tip {

@@ -1,12 +1,16 @@
 /** Defines a JSON type whose operations apply in the order of their ids, so that any deterministic reducer converges. */
+import { ORDERED_LAYOUT_BASE } from "../../ordering.ts";
 import { jsonStoreOf } from "../define-json-store.ts";
 import type { RefusalFilter, RefusedOp } from "../engine.ts";
-import type { JsonStoreDefinition, JsonStoreType } from "../json-definition.ts";
+import type {
+  Inherited,
+  JsonStoreDefinition,
+  JsonStoreType,
+  JsonVersion,
+  WithInherited,
+} from "../json-definition.ts";
 import type { QueriesOf } from "../json-queries.ts";
 import { orderedEngineOf, type Unsupported } from "./ordered-engine.ts";
-
-/** Sets its layouts apart from those of other JSON types, so that nodes rebuild the state of a type that becomes ordered. */
-const LAYOUT_BASE = 1000;
 
 /**
  * Like `defineJsonStore`, but `apply` may depend on the order. When a write arrives late or is cut, each node takes back
@@ -23,16 +27,30 @@ const LAYOUT_BASE = 1000;
  *       read: (state) => Object.fromEntries(state.entries()),
  *     });
  */
-export function defineOrderedStore<Input extends object, Op, Value, Row = any, Schemas = {}, Results = {}>(
-  definition: Omit<
-    JsonStoreDefinition<Input, Op, Value, Row, Schemas, Results>,
-    Unsupported | "tracksPeople"
+export function defineOrderedStore<
+  Previous extends JsonStoreType = never,
+  Input extends object = Inherited<Previous>["input"],
+  Op = Inherited<Previous>["op"],
+  Value = Inherited<Previous>["value"],
+  Row = any,
+  Schemas = {},
+  Results = {},
+>(
+  definition: JsonVersion<
+    Omit<JsonStoreDefinition<Input, Op, Value, Row, Schemas, Results>, Unsupported | "tracksPeople">,
+    Previous
   >,
 ): JsonStoreType<
   Input,
   Value,
-  QueriesOf<Schemas, Results> & { refusals: { args: RefusalFilter; result: RefusedOp<Op>[] } }
+  WithInherited<
+    Previous,
+    QueriesOf<Schemas, Results> & {
+      refusals: { args: RefusalFilter; result: RefusedOp<Op | Inherited<Previous>["refused"]>[] };
+    }
+  >,
+  Op
 > {
-  const type = jsonStoreOf<Input, Op, Value, Row, never>(definition, orderedEngineOf);
-  return Object.assign(type, { layout: LAYOUT_BASE + (type.layout ?? 1) });
+  const type = jsonStoreOf<Input, Value, never>(definition, orderedEngineOf);
+  return Object.assign(type, { layout: ORDERED_LAYOUT_BASE + (type.layout ?? 1) });
 }

@@ -1,9 +1,10 @@
 /** The engine of an ordered type. Its state is always that of applying all writes in the order of their ids. */
 import { LatticeError } from "@lattice/model";
-import type { Op, StateTx } from "../../state.ts";
+import type { StateTx } from "../../state.ts";
 import type { EngineOptions } from "../engine-options.ts";
-import { decodeOp, engineOf, TABLE, type Engine, type Payload } from "../engine.ts";
-import { BEFORE, BY_PERSON, encodeEntry, entryOf, OPS, REFUSED, REPLAY } from "./journal.ts";
+import { decodeOp, engineOf, isFence, TABLE, type Engine } from "../engine.ts";
+import { rulesOf, schemaOf } from "../versions.ts";
+import { BEFORE, BY_PERSON, encodeEntry, entryOf, OPS, REFUSED, REPLAY, type Entry } from "./journal.ts";
 import { portableSchema, portableState } from "./portable.ts";
 import { reducerOn } from "./reduce.ts";
 import { encodeRefusal, refusalsIn, refusedTable } from "./refusals.ts";
@@ -25,23 +26,21 @@ export function orderedEngineOf(definition: EngineOptions): Engine {
         "invalid-argument",
         `${definition.type}: an ordered type cannot have ${name}, because ${why}: remove it`,
       );
-  const options: EngineOptions = {
-    type: definition.type,
-    op: portableSchema(definition.op),
-    apply: (state, op, write) => definition.apply(portableState(state), op, write),
-    tracksPeople: true,
-  };
+  const options = portableRules(definition);
   return {
-    op: options.op,
+    rules: options,
     hooks: {
       tables: [TABLE, OPS, BEFORE, REFUSED, BY_PERSON, REPLAY],
       tracksPeople: true,
       apply(tx, op) {
+        const rules = rulesOf(options, op.schema);
+        if (isFence(rules, op.payload)) return [];
         // No place in the order would make an invalid operation count, so it becomes poison.
-        decodeOp(options, op.payload);
-        if (op.isFinal === true) applyFinal(tx, options, op);
+        decodeOp(rules, op.payload);
+        const entry = entryOf(op, rules);
+        if (op.isFinal === true) applyFinal(tx, options, entry);
         else {
-          tx.table(OPS).put(op.id, encodeEntry(entryOf(op)));
+          tx.table(OPS).put(op.id, encodeEntry(entry));
           replayFrom(tx, op.id);
         }
         return [true];
@@ -50,21 +49,31 @@ export function orderedEngineOf(definition: EngineOptions): Engine {
         if (tx.table(OPS).delete(id)) replayFrom(tx, id);
       },
       ordering: {
-        settle: (tx, onFault) => settle(tx, options, onFault),
+        settle: (tx, onFault, budget) => settle(tx, options, { onFault, budget }),
         isRefused: (read, id) => read.table(REFUSED).has(id),
         refusedCount: (read) => read.table(REFUSED).count(),
       },
     },
     tryOut: engineOf(options).tryOut,
-    refusals: (read, filter) => refusalsIn(read, filter, options.op),
+    refusals: (read, filter) => refusalsIn(read, filter, options),
+  };
+}
+
+function portableRules(definition: EngineOptions): EngineOptions {
+  return {
+    type: definition.type,
+    op: portableSchema(definition.op),
+    apply: (state, op, write) => definition.apply(portableState(state), op, write),
+    tracksPeople: true,
+    schema: schemaOf(definition),
+    earlier: definition.earlier && portableRules(definition.earlier),
   };
 }
 
 /** It is never replayed, so only a refusal needs a record. */
-function applyFinal(tx: StateTx, options: EngineOptions, op: Op<Payload>): void {
-  const entry = entryOf(op);
+function applyFinal(tx: StateTx, options: EngineOptions, entry: Entry): void {
   const { reason } = reducerOn(tx.table(TABLE), options)(entry);
   if (reason === undefined) return;
-  tx.table(OPS).put(op.id, encodeEntry(entry));
-  refusedTable(tx).put(op.id, encodeRefusal(entry, reason));
+  tx.table(OPS).put(entry.id, encodeEntry(entry));
+  refusedTable(tx).put(entry.id, encodeRefusal(entry, reason));
 }

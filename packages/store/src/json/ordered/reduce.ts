@@ -4,6 +4,7 @@ import { Refusal, type StateTable } from "../../state.ts";
 import type { EngineOptions } from "../engine-options.ts";
 import { assertDone, decodeOp, writeOf } from "../engine.ts";
 import { jsonState, type JsonState } from "../json-state.ts";
+import { rulesOf } from "../versions.ts";
 import type { Entry, Image } from "./journal.ts";
 
 export interface Outcome {
@@ -61,7 +62,8 @@ export function reducerOn(
   return (entry) => {
     images.clear();
     try {
-      assertDone(options.apply(state, decodeOp(options, entry.payload), writeOf(options, entry)));
+      const rules = rulesOf(options, entry.schema);
+      assertDone(rules.apply(state, decodeOp(rules, entry.payload), writeOf(rules, entry)));
       if (damage !== undefined) throw damage;
       return { images: [...images.values()] };
     } catch (error) {

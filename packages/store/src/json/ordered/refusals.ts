@@ -2,8 +2,10 @@
 import { compareBytes, concatBytes, fromHex, toHex, utf8 } from "@lattice/model";
 import { damagedState } from "../../damaged-state.ts";
 import type { StateReader, StateTable, StateTx } from "../../state.ts";
+import type { EngineOptions } from "../engine-options.ts";
 import { parse, type RefusalFilter, type RefusedOp } from "../engine.ts";
-import { validate, type Validator } from "../validate.ts";
+import { validate } from "../validate.ts";
+import { rulesOf } from "../versions.ts";
 import { BY_PERSON, decodeEntry, KEY_BYTES, OPS, REFUSED, type Entry } from "./journal.ts";
 
 /** A reducer may quote a whole operation, and its reason must still fit into a row. */
@@ -40,7 +42,7 @@ export function refusedTable(tx: StateTx): Pick<StateTable, "range" | "put" | "d
   };
 }
 
-export function refusalsIn(read: StateReader, filter: RefusalFilter, schema: Validator): RefusedOp[] {
+export function refusalsIn(read: StateReader, filter: RefusalFilter, options: EngineOptions): RefusedOp[] {
   const { limit = PAGE_COUNT } = filter;
   const found: RefusedOp[] = [];
   let bytes = 0;
@@ -52,8 +54,8 @@ export function refusalsIn(read: StateReader, filter: RefusalFilter, schema: Val
     const person = toHex(row.subarray(0, KEY_BYTES));
     if (person !== (filter.person ?? person) || (filter.before !== undefined && id >= filter.before))
       continue;
-    const { author, payload } = decodeEntry(key, recorded);
-    const verdict = validate(schema, parse(payload.op));
+    const { author, schema, payload } = decodeEntry(key, recorded);
+    const verdict = validate(rulesOf(options, schema).op, parse(payload.op));
     // Only if the type has got a stricter schema since.
     if (verdict.problem !== undefined) continue;
     const reason = decoder.decode(row.subarray(KEY_BYTES));

@@ -174,6 +174,12 @@ export interface CompareRequest {
      * @generated from protobuf field: repeated lattice.kvstore.v1.Pair pairs = 1
      */
     pairs: Pair[];
+    /**
+     * Leaves `earlier` false, which is faster.
+     *
+     * @generated from protobuf field: optional bool skip_history = 2
+     */
+    skipHistory?: boolean;
 }
 /**
  * @generated from protobuf message lattice.kvstore.v1.Pair
@@ -1507,7 +1513,8 @@ export const BatchReply = /* @__PURE__ */ new BatchReply$Type();
 class CompareRequest$Type extends MessageType<CompareRequest> {
     constructor() {
         super("lattice.kvstore.v1.CompareRequest", [
-            { no: 1, name: "pairs", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Pair }
+            { no: 1, name: "pairs", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Pair },
+            { no: 2, name: "skip_history", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<CompareRequest>): CompareRequest {
@@ -1525,6 +1532,9 @@ class CompareRequest$Type extends MessageType<CompareRequest> {
                 case /* repeated lattice.kvstore.v1.Pair pairs */ 1:
                     message.pairs.push(Pair.internalBinaryRead(reader, reader.uint32(), options));
                     break;
+                case /* optional bool skip_history */ 2:
+                    message.skipHistory = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1540,6 +1550,9 @@ class CompareRequest$Type extends MessageType<CompareRequest> {
         /* repeated lattice.kvstore.v1.Pair pairs = 1; */
         for (let i = 0; i < message.pairs.length; i++)
             Pair.internalBinaryWrite(message.pairs[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* optional bool skip_history = 2; */
+        if (message.skipHistory !== undefined)
+            writer.tag(2, WireType.Varint).bool(message.skipHistory);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

@@ -9,6 +9,8 @@ import type { RetentionReply } from "./logstore.ts";
 import type { RetentionRequest } from "./logstore.ts";
 import type { RetainReply } from "./logstore.ts";
 import type { RetainRequest } from "./logstore.ts";
+import type { ChangesEvent } from "./logstore.ts";
+import type { ChangesRequest } from "./logstore.ts";
 import type { FollowEvent } from "./logstore.ts";
 import type { FollowRequest } from "./logstore.ts";
 import type { ServerStreamingCall } from "@protobuf-ts/runtime-rpc";
@@ -41,6 +43,12 @@ export interface ILogStoreClient {
      * @generated from protobuf rpc: Follow
      */
     follow(input: FollowRequest, options?: RpcOptions): ServerStreamingCall<FollowRequest, FollowEvent>;
+    /**
+     * Each entry comes at least once.
+     *
+     * @generated from protobuf rpc: Changes
+     */
+    changes(input: ChangesRequest, options?: RpcOptions): ServerStreamingCall<ChangesRequest, ChangesEvent>;
     /**
      * Needs a store with a window, and schema 2. The rule counts once a checkpoint covers it, which takes a window.
      *
@@ -92,19 +100,28 @@ export class LogStoreClient implements ILogStoreClient, ServiceInfo {
         return stackIntercept<FollowRequest, FollowEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
+     * Each entry comes at least once.
+     *
+     * @generated from protobuf rpc: Changes
+     */
+    changes(input: ChangesRequest, options?: RpcOptions): ServerStreamingCall<ChangesRequest, ChangesEvent> {
+        const method = this.methods[4], opt = this._transport.mergeOptions(options);
+        return stackIntercept<ChangesRequest, ChangesEvent>("serverStreaming", this._transport, method, opt, input);
+    }
+    /**
      * Needs a store with a window, and schema 2. The rule counts once a checkpoint covers it, which takes a window.
      *
      * @generated from protobuf rpc: Retain
      */
     retain(input: RetainRequest, options?: RpcOptions): UnaryCall<RetainRequest, RetainReply> {
-        const method = this.methods[4], opt = this._transport.mergeOptions(options);
+        const method = this.methods[5], opt = this._transport.mergeOptions(options);
         return stackIntercept<RetainRequest, RetainReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Retention
      */
     retention(input: RetentionRequest, options?: RpcOptions): UnaryCall<RetentionRequest, RetentionReply> {
-        const method = this.methods[5], opt = this._transport.mergeOptions(options);
+        const method = this.methods[6], opt = this._transport.mergeOptions(options);
         return stackIntercept<RetentionRequest, RetentionReply>("unary", this._transport, method, opt, input);
     }
 }

@@ -35,7 +35,7 @@ export interface AppendReply {
  */
 export interface ReadRequest {
     /**
-     * Only the last entries, at most 100000.
+     * Only the last entries, at most 100000. Ignored with `cursor`, except in reverse.
      *
      * @generated from protobuf field: uint32 tail = 1
      */
@@ -63,6 +63,8 @@ export interface ReadRequest {
      */
     reverse: boolean;
     /**
+     * `next`, or an entry's `cursor`. Entries that have arrived late come first. In reverse, only earlier entries follow.
+     *
      * @generated from protobuf field: bytes cursor = 6
      */
     cursor: Uint8Array;
@@ -79,6 +81,12 @@ export interface ReadReply {
      * @generated from protobuf field: bytes next = 2
      */
     next: Uint8Array;
+    /**
+     * The past has changed since the cursor, as after a removal, or a checkpoint may have dropped entries that it lacks.
+     *
+     * @generated from protobuf field: bool gap = 3
+     */
+    gap: boolean;
 }
 /**
  * @generated from protobuf message lattice.logstore.v1.LogEntry
@@ -101,7 +109,7 @@ export interface LogEntry {
      */
     hash: Uint8Array;
     /**
-     * Position of the entry. Pass it as `cursor` to continue after it.
+     * Pass it as `cursor`, on any device, to get all entries that you have not passed yet. It differs between reads: `hash` identifies the entry.
      *
      * @generated from protobuf field: bytes cursor = 5
      */
@@ -134,17 +142,21 @@ export interface FollowRequest {
      */
     tail: number;
     /**
-     * Start after this entry.
+     * The `cursor` of the last entry that you have handled. Entries that have arrived late follow too.
      *
      * @generated from protobuf field: bytes cursor = 2
      */
     cursor: Uint8Array;
     /**
-     * The last resume token received. The stream continues after it; other fields are ignored.
+     * The last `resume` received here or from Changes, on any device. `tail` and `cursor` are then ignored.
      *
      * @generated from protobuf field: bytes resume = 3
      */
     resume: Uint8Array;
+    /**
+     * @generated from protobuf field: bool once = 4
+     */
+    once: boolean;
 }
 /**
  * @generated from protobuf message lattice.logstore.v1.FollowEvent
@@ -187,11 +199,70 @@ export declare enum FollowEvent_Kind$Enum {
      */
     READY = 2,
     /**
-     * Entries were skipped. Read the log to get them.
+     * The past has changed, as after a removal, or the token is unknown. Read the log again.
      *
      * @generated from protobuf enum value: KIND_GAP = 3;
      */
     GAP = 3
+}
+/**
+ * @generated from protobuf message lattice.logstore.v1.ChangesRequest
+ */
+export interface ChangesRequest {
+    /**
+     * The `resume` of the last event that the caller has handled. It works on every device, and does not expire.
+     *
+     * @generated from protobuf field: bytes resume = 1
+     */
+    resume: Uint8Array;
+    /**
+     * @generated from protobuf field: bool follow = 2
+     */
+    follow: boolean;
+    /**
+     * Ignored with `resume`.
+     *
+     * @generated from protobuf field: bool from_now = 3
+     */
+    fromNow: boolean;
+}
+/**
+ * A step has one or more events, and its entries are in the order of time. The first step comes even if it is empty.
+ *
+ * @generated from protobuf message lattice.logstore.v1.ChangesEvent
+ */
+export interface ChangesEvent {
+    /**
+     * The entries that the cursor lacks, even if they were written earlier and have arrived late.
+     *
+     * @generated from protobuf field: repeated lattice.logstore.v1.LogEntry added = 1
+     */
+    added: LogEntry[];
+    /**
+     * Only in a reset: all other entries. The caller may lack some of them, and can tell by their hashes.
+     *
+     * @generated from protobuf field: repeated lattice.logstore.v1.LogEntry changed = 2
+     */
+    changed: LogEntry[];
+    /**
+     * The past has changed, as after a removal, or a checkpoint may have dropped entries that the cursor lacks. A caller that
+     * keeps a copy of the entries must clear it first. Only the first event of the step has this set.
+     *
+     * @generated from protobuf field: bool is_reset = 3
+     */
+    isReset: boolean;
+    /**
+     * The step continues in the next event.
+     *
+     * @generated from protobuf field: bool more = 4
+     */
+    more: boolean;
+    /**
+     * The cursor to save after handling this event. It advances only with the last event of a step.
+     *
+     * @generated from protobuf field: bytes resume = 5
+     */
+    resume: Uint8Array;
 }
 /**
  * Give exactly one field.
@@ -470,13 +541,15 @@ class ReadReply$Type extends MessageType<ReadReply> {
     constructor() {
         super("lattice.logstore.v1.ReadReply", [
             { no: 1, name: "entries", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => LogEntry },
-            { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+            { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 3, name: "gap", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<ReadReply>): ReadReply {
         const message = globalThis.Object.create((this.messagePrototype!));
         message.entries = [];
         message.next = new Uint8Array(0);
+        message.gap = false;
         if (value !== undefined)
             reflectionMergePartial<ReadReply>(this, message, value);
         return message;
@@ -491,6 +564,9 @@ class ReadReply$Type extends MessageType<ReadReply> {
                     break;
                 case /* bytes next */ 2:
                     message.next = reader.bytes();
+                    break;
+                case /* bool gap */ 3:
+                    message.gap = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -510,6 +586,9 @@ class ReadReply$Type extends MessageType<ReadReply> {
         /* bytes next = 2; */
         if (message.next.length)
             writer.tag(2, WireType.LengthDelimited).bytes(message.next);
+        /* bool gap = 3; */
+        if (message.gap !== false)
+            writer.tag(3, WireType.Varint).bool(message.gap);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -690,7 +769,8 @@ class FollowRequest$Type extends MessageType<FollowRequest> {
         super("lattice.logstore.v1.FollowRequest", [
             { no: 1, name: "tail", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 2, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } },
-            { no: 3, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } }
+            { no: 3, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.help": "the last token; all entries that have arrived since then follow", "lattice.options.v1.named": true } },
+            { no: 4, name: "once", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "end after catching up", "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<FollowRequest>): FollowRequest {
@@ -698,6 +778,7 @@ class FollowRequest$Type extends MessageType<FollowRequest> {
         message.tail = 0;
         message.cursor = new Uint8Array(0);
         message.resume = new Uint8Array(0);
+        message.once = false;
         if (value !== undefined)
             reflectionMergePartial<FollowRequest>(this, message, value);
         return message;
@@ -715,6 +796,9 @@ class FollowRequest$Type extends MessageType<FollowRequest> {
                     break;
                 case /* bytes resume */ 3:
                     message.resume = reader.bytes();
+                    break;
+                case /* bool once */ 4:
+                    message.once = reader.bool();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -737,6 +821,9 @@ class FollowRequest$Type extends MessageType<FollowRequest> {
         /* bytes resume = 3; */
         if (message.resume.length)
             writer.tag(3, WireType.LengthDelimited).bytes(message.resume);
+        /* bool once = 4; */
+        if (message.once !== false)
+            writer.tag(4, WireType.Varint).bool(message.once);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -809,6 +896,148 @@ class FollowEvent$Type extends MessageType<FollowEvent> {
  * @generated MessageType for protobuf message lattice.logstore.v1.FollowEvent
  */
 export const FollowEvent = /* @__PURE__ */ new FollowEvent$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ChangesRequest$Type extends MessageType<ChangesRequest> {
+    constructor() {
+        super("lattice.logstore.v1.ChangesRequest", [
+            { no: 1, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.help": "the last cursor; default: all entries are new", "lattice.options.v1.named": true } },
+            { no: 2, name: "follow", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "keep waiting for entries", "lattice.options.v1.named": true } },
+            { no: 3, name: "from_now", kind: "scalar", T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "without a cursor, skip the present entries", "lattice.options.v1.named": true } }
+        ]);
+    }
+    create(value?: PartialMessage<ChangesRequest>): ChangesRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.resume = new Uint8Array(0);
+        message.follow = false;
+        message.fromNow = false;
+        if (value !== undefined)
+            reflectionMergePartial<ChangesRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ChangesRequest): ChangesRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* bytes resume */ 1:
+                    message.resume = reader.bytes();
+                    break;
+                case /* bool follow */ 2:
+                    message.follow = reader.bool();
+                    break;
+                case /* bool from_now */ 3:
+                    message.fromNow = reader.bool();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ChangesRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* bytes resume = 1; */
+        if (message.resume.length)
+            writer.tag(1, WireType.LengthDelimited).bytes(message.resume);
+        /* bool follow = 2; */
+        if (message.follow !== false)
+            writer.tag(2, WireType.Varint).bool(message.follow);
+        /* bool from_now = 3; */
+        if (message.fromNow !== false)
+            writer.tag(3, WireType.Varint).bool(message.fromNow);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.logstore.v1.ChangesRequest
+ */
+export const ChangesRequest = /* @__PURE__ */ new ChangesRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class ChangesEvent$Type extends MessageType<ChangesEvent> {
+    constructor() {
+        super("lattice.logstore.v1.ChangesEvent", [
+            { no: 1, name: "added", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => LogEntry },
+            { no: 2, name: "changed", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => LogEntry },
+            { no: 3, name: "is_reset", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "more", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "resume", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<ChangesEvent>): ChangesEvent {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.added = [];
+        message.changed = [];
+        message.isReset = false;
+        message.more = false;
+        message.resume = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<ChangesEvent>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: ChangesEvent): ChangesEvent {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* repeated lattice.logstore.v1.LogEntry added */ 1:
+                    message.added.push(LogEntry.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* repeated lattice.logstore.v1.LogEntry changed */ 2:
+                    message.changed.push(LogEntry.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                case /* bool is_reset */ 3:
+                    message.isReset = reader.bool();
+                    break;
+                case /* bool more */ 4:
+                    message.more = reader.bool();
+                    break;
+                case /* bytes resume */ 5:
+                    message.resume = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: ChangesEvent, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* repeated lattice.logstore.v1.LogEntry added = 1; */
+        for (let i = 0; i < message.added.length; i++)
+            LogEntry.internalBinaryWrite(message.added[i], writer.tag(1, WireType.LengthDelimited).fork(), options).join();
+        /* repeated lattice.logstore.v1.LogEntry changed = 2; */
+        for (let i = 0; i < message.changed.length; i++)
+            LogEntry.internalBinaryWrite(message.changed[i], writer.tag(2, WireType.LengthDelimited).fork(), options).join();
+        /* bool is_reset = 3; */
+        if (message.isReset !== false)
+            writer.tag(3, WireType.Varint).bool(message.isReset);
+        /* bool more = 4; */
+        if (message.more !== false)
+            writer.tag(4, WireType.Varint).bool(message.more);
+        /* bytes resume = 5; */
+        if (message.resume.length)
+            writer.tag(5, WireType.LengthDelimited).bytes(message.resume);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.logstore.v1.ChangesEvent
+ */
+export const ChangesEvent = /* @__PURE__ */ new ChangesEvent$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class RetainRequest$Type extends MessageType<RetainRequest> {
     constructor() {
@@ -1173,6 +1402,7 @@ export const LogStore = /* @__PURE__ */ new ServiceType("lattice.logstore.v1.Log
     { name: "Read", options: { "lattice.options.v1.summary": "List entries in order" }, I: ReadRequest, O: ReadReply },
     { name: "Count", options: { "lattice.options.v1.summary": "Count the entries" }, I: CountRequest, O: CountReply },
     { name: "Follow", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch new entries" }, I: FollowRequest, O: FollowEvent },
+    { name: "Changes", serverStreaming: true, options: { "lattice.options.v1.summary": "List the entries that have arrived since a cursor" }, I: ChangesRequest, O: ChangesEvent },
     { name: "Retain", options: { "lattice.options.v1.summary": "Let checkpoints drop old entries", "lattice.options.v1.role": "admin" }, I: RetainRequest, O: RetainReply },
     { name: "Retention", options: { "lattice.options.v1.summary": "Show which entries checkpoints keep" }, I: RetentionRequest, O: RetentionReply }
 ]);

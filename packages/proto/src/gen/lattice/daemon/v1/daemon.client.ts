@@ -51,6 +51,8 @@ import type { ReceiptsRequest } from "./daemon.ts";
 import type { ListPeersReply } from "./daemon.ts";
 import type { WhyReply } from "./daemon.ts";
 import type { WhyRequest } from "./daemon.ts";
+import type { MarkKeysReply } from "./daemon.ts";
+import type { MarkKeysRequest } from "./daemon.ts";
 import type { ExplainReply } from "./daemon.ts";
 import type { ExplainRequest } from "./daemon.ts";
 import type { DigestReply } from "./daemon.ts";
@@ -766,6 +768,13 @@ export interface IStoreServiceClient {
      */
     explain(input: ExplainRequest, options?: RpcOptions): UnaryCall<ExplainRequest, ExplainReply>;
     /**
+     * Any node that can read the store gives the same keys, once it has synced. They open nothing, but they can confirm
+     * a guess of a value that an export has shown. A cluster has none.
+     *
+     * @generated from protobuf rpc: MarkKeys
+     */
+    markKeys(input: MarkKeysRequest, options?: RpcOptions): UnaryCall<MarkKeysRequest, MarkKeysReply>;
+    /**
      * @generated from protobuf rpc: Why
      */
     why(input: WhyRequest, options?: RpcOptions): UnaryCall<WhyRequest, WhyReply>;
@@ -1210,87 +1219,97 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
         return stackIntercept<ExplainRequest, ExplainReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * Any node that can read the store gives the same keys, once it has synced. They open nothing, but they can confirm
+     * a guess of a value that an export has shown. A cluster has none.
+     *
+     * @generated from protobuf rpc: MarkKeys
+     */
+    markKeys(input: MarkKeysRequest, options?: RpcOptions): UnaryCall<MarkKeysRequest, MarkKeysReply> {
+        const method = this.methods[40], opt = this._transport.mergeOptions(options);
+        return stackIntercept<MarkKeysRequest, MarkKeysReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Why
      */
     why(input: WhyRequest, options?: RpcOptions): UnaryCall<WhyRequest, WhyReply> {
-        const method = this.methods[40], opt = this._transport.mergeOptions(options);
+        const method = this.methods[41], opt = this._transport.mergeOptions(options);
         return stackIntercept<WhyRequest, WhyReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListPeers
      */
     listPeers(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListPeersReply> {
-        const method = this.methods[41], opt = this._transport.mergeOptions(options);
+        const method = this.methods[42], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListPeersReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Receipts
      */
     receipts(input: ReceiptsRequest, options?: RpcOptions): UnaryCall<ReceiptsRequest, ReceiptsReply> {
-        const method = this.methods[42], opt = this._transport.mergeOptions(options);
+        const method = this.methods[43], opt = this._transport.mergeOptions(options);
         return stackIntercept<ReceiptsRequest, ReceiptsReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Wait
      */
     wait(input: WaitRequest, options?: RpcOptions): UnaryCall<WaitRequest, WaitReply> {
-        const method = this.methods[43], opt = this._transport.mergeOptions(options);
+        const method = this.methods[44], opt = this._transport.mergeOptions(options);
         return stackIntercept<WaitRequest, WaitReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Invite
      */
     invite(input: InviteRequest, options?: RpcOptions): UnaryCall<InviteRequest, InviteReply> {
-        const method = this.methods[44], opt = this._transport.mergeOptions(options);
+        const method = this.methods[45], opt = this._transport.mergeOptions(options);
         return stackIntercept<InviteRequest, InviteReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SetRole
      */
     setRole(input: RoleRequest, options?: RpcOptions): UnaryCall<RoleRequest, RoleReply> {
-        const method = this.methods[45], opt = this._transport.mergeOptions(options);
+        const method = this.methods[46], opt = this._transport.mergeOptions(options);
         return stackIntercept<RoleRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Revoke
      */
     revoke(input: RevokeRequest, options?: RpcOptions): UnaryCall<RevokeRequest, RoleReply> {
-        const method = this.methods[46], opt = this._transport.mergeOptions(options);
+        const method = this.methods[47], opt = this._transport.mergeOptions(options);
         return stackIntercept<RevokeRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: AddDevice
      */
     addDevice(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, InviteReply> {
-        const method = this.methods[47], opt = this._transport.mergeOptions(options);
+        const method = this.methods[48], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, InviteReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RevokeDevice
      */
     revokeDevice(input: RevokeDeviceRequest, options?: RpcOptions): UnaryCall<RevokeDeviceRequest, RoleReply> {
-        const method = this.methods[48], opt = this._transport.mergeOptions(options);
+        const method = this.methods[49], opt = this._transport.mergeOptions(options);
         return stackIntercept<RevokeDeviceRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: HandOver
      */
     handOver(input: HandOverRequest, options?: RpcOptions): UnaryCall<HandOverRequest, RoleReply> {
-        const method = this.methods[49], opt = this._transport.mergeOptions(options);
+        const method = this.methods[50], opt = this._transport.mergeOptions(options);
         return stackIntercept<HandOverRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Readmit
      */
     readmit(input: ReadmitRequest, options?: RpcOptions): UnaryCall<ReadmitRequest, RoleReply> {
-        const method = this.methods[50], opt = this._transport.mergeOptions(options);
+        const method = this.methods[51], opt = this._transport.mergeOptions(options);
         return stackIntercept<ReadmitRequest, RoleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: KeepWrites
      */
     keepWrites(input: KeepWritesRequest, options?: RpcOptions): UnaryCall<KeepWritesRequest, KeepWritesReply> {
-        const method = this.methods[51], opt = this._transport.mergeOptions(options);
+        const method = this.methods[52], opt = this._transport.mergeOptions(options);
         return stackIntercept<KeepWritesRequest, KeepWritesReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1299,21 +1318,21 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: Notify
      */
     notify(input: NotifyRequest, options?: RpcOptions): UnaryCall<NotifyRequest, NotifyReply> {
-        const method = this.methods[52], opt = this._transport.mergeOptions(options);
+        const method = this.methods[53], opt = this._transport.mergeOptions(options);
         return stackIntercept<NotifyRequest, NotifyReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: WatchNotices
      */
     watchNotices(input: WatchNoticesRequest, options?: RpcOptions): ServerStreamingCall<WatchNoticesRequest, Notice> {
-        const method = this.methods[53], opt = this._transport.mergeOptions(options);
+        const method = this.methods[54], opt = this._transport.mergeOptions(options);
         return stackIntercept<WatchNoticesRequest, Notice>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListCircles
      */
     listCircles(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ListCirclesReply> {
-        const method = this.methods[54], opt = this._transport.mergeOptions(options);
+        const method = this.methods[55], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ListCirclesReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1322,7 +1341,7 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: SetCirclePerson
      */
     setCirclePerson(input: SetCirclePersonRequest, options?: RpcOptions): UnaryCall<SetCirclePersonRequest, SetCirclePersonReply> {
-        const method = this.methods[55], opt = this._transport.mergeOptions(options);
+        const method = this.methods[56], opt = this._transport.mergeOptions(options);
         return stackIntercept<SetCirclePersonRequest, SetCirclePersonReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1331,91 +1350,91 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: UnlockCircles
      */
     unlockCircles(input: UnlockCirclesRequest, options?: RpcOptions): UnaryCall<UnlockCirclesRequest, UnlockCirclesReply> {
-        const method = this.methods[56], opt = this._transport.mergeOptions(options);
+        const method = this.methods[57], opt = this._transport.mergeOptions(options);
         return stackIntercept<UnlockCirclesRequest, UnlockCirclesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Leave
      */
     leave(input: LeaveStoreRequest, options?: RpcOptions): UnaryCall<LeaveStoreRequest, Store> {
-        const method = this.methods[57], opt = this._transport.mergeOptions(options);
+        const method = this.methods[58], opt = this._transport.mergeOptions(options);
         return stackIntercept<LeaveStoreRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: LeaveAsPerson
      */
     leaveAsPerson(input: LeaveAsPersonRequest, options?: RpcOptions): UnaryCall<LeaveAsPersonRequest, Store> {
-        const method = this.methods[58], opt = this._transport.mergeOptions(options);
+        const method = this.methods[59], opt = this._transport.mergeOptions(options);
         return stackIntercept<LeaveAsPersonRequest, Store>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: AnnounceMove
      */
     announceMove(input: AnnounceMoveRequest, options?: RpcOptions): UnaryCall<AnnounceMoveRequest, ArchiveReply> {
-        const method = this.methods[59], opt = this._transport.mergeOptions(options);
+        const method = this.methods[60], opt = this._transport.mergeOptions(options);
         return stackIntercept<AnnounceMoveRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Archive
      */
     archive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[60], opt = this._transport.mergeOptions(options);
+        const method = this.methods[61], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Unarchive
      */
     unarchive(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[61], opt = this._transport.mergeOptions(options);
+        const method = this.methods[62], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Destroy
      */
     destroy(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ArchiveReply> {
-        const method = this.methods[62], opt = this._transport.mergeOptions(options);
+        const method = this.methods[63], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ArchiveReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Delete
      */
     delete(input: DeleteStoreRequest, options?: RpcOptions): UnaryCall<DeleteStoreRequest, DeleteStoreReply> {
-        const method = this.methods[63], opt = this._transport.mergeOptions(options);
+        const method = this.methods[64], opt = this._transport.mergeOptions(options);
         return stackIntercept<DeleteStoreRequest, DeleteStoreReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SyncChildren
      */
     syncChildren(input: SyncChildrenRequest, options?: RpcOptions): UnaryCall<SyncChildrenRequest, SyncChildrenReply> {
-        const method = this.methods[64], opt = this._transport.mergeOptions(options);
+        const method = this.methods[65], opt = this._transport.mergeOptions(options);
         return stackIntercept<SyncChildrenRequest, SyncChildrenReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Link
      */
     link(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, LinkReply> {
-        const method = this.methods[65], opt = this._transport.mergeOptions(options);
+        const method = this.methods[66], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, LinkReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ResumeWrites
      */
     resumeWrites(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ResumeWritesReply> {
-        const method = this.methods[66], opt = this._transport.mergeOptions(options);
+        const method = this.methods[67], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ResumeWritesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: ListInvites
      */
     listInvites(input: ListRequest, options?: RpcOptions): UnaryCall<ListRequest, ListInvitesReply> {
-        const method = this.methods[67], opt = this._transport.mergeOptions(options);
+        const method = this.methods[68], opt = this._transport.mergeOptions(options);
         return stackIntercept<ListRequest, ListInvitesReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Uninvite
      */
     uninvite(input: UninviteRequest, options?: RpcOptions): UnaryCall<UninviteRequest, UninviteReply> {
-        const method = this.methods[68], opt = this._transport.mergeOptions(options);
+        const method = this.methods[69], opt = this._transport.mergeOptions(options);
         return stackIntercept<UninviteRequest, UninviteReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1424,14 +1443,14 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: AddKeeper
      */
     addKeeper(input: AddKeeperRequest, options?: RpcOptions): UnaryCall<AddKeeperRequest, AddKeeperReply> {
-        const method = this.methods[69], opt = this._transport.mergeOptions(options);
+        const method = this.methods[70], opt = this._transport.mergeOptions(options);
         return stackIntercept<AddKeeperRequest, AddKeeperReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: RemoveKeeper
      */
     removeKeeper(input: RemoveKeeperRequest, options?: RpcOptions): UnaryCall<RemoveKeeperRequest, RemoveKeeperReply> {
-        const method = this.methods[70], opt = this._transport.mergeOptions(options);
+        const method = this.methods[71], opt = this._transport.mergeOptions(options);
         return stackIntercept<RemoveKeeperRequest, RemoveKeeperReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1440,7 +1459,7 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: SetPush
      */
     setPush(input: SetPushRequest, options?: RpcOptions): UnaryCall<SetPushRequest, SetPushReply> {
-        const method = this.methods[71], opt = this._transport.mergeOptions(options);
+        const method = this.methods[72], opt = this._transport.mergeOptions(options);
         return stackIntercept<SetPushRequest, SetPushReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -1449,7 +1468,7 @@ export class StoreServiceClient implements IStoreServiceClient, ServiceInfo {
      * @generated from protobuf rpc: ListKeepers
      */
     listKeepers(input: StoreRequest, options?: RpcOptions): UnaryCall<StoreRequest, ListKeepersReply> {
-        const method = this.methods[72], opt = this._transport.mergeOptions(options);
+        const method = this.methods[73], opt = this._transport.mergeOptions(options);
         return stackIntercept<StoreRequest, ListKeepersReply>("unary", this._transport, method, opt, input);
     }
 }

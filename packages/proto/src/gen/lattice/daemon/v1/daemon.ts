@@ -216,7 +216,7 @@ export interface CreateTeamRequest {
      */
     keeper: string;
     /**
-     * Absent for 30 days.
+     * Absent for 30 days, or for the whole history if the type cannot have a window.
      *
      * @generated from protobuf field: optional uint64 window_ms = 4
      */
@@ -523,7 +523,7 @@ export interface SaveAccountRequest {
      */
     phrase?: string;
     /**
-     * Add a new phrase to stores that have another.
+     * Add a new phrase to stores that have another, or go on while a keeper is unreachable.
      *
      * @generated from protobuf field: bool force = 2
      */
@@ -2663,8 +2663,8 @@ export interface SyncReply {
      */
     warnings: string[];
     /**
-     * The files that this node should hold and lacks, those that only it holds, and the writes that a reached peer has not taken,
-     * also in child stores. No peer is `same` then.
+     * The files that this node should hold and lacks, those that only it holds, the writes that a reached peer has not taken,
+     * and the members that have a different state for the same writes, also in child stores. No peer is `same` then.
      *
      * @generated from protobuf field: repeated string missing = 3
      */
@@ -2815,6 +2815,12 @@ export interface PeerDigest {
      * @generated from protobuf field: lattice.daemon.v1.PeerDigest.Verdict verdict = 3
      */
     verdict: PeerDigest_Verdict;
+    /**
+     * If the states differ: the versions and layouts of the store type on both nodes.
+     *
+     * @generated from protobuf field: optional string versions = 4
+     */
+    versions?: string;
 }
 /**
  * @generated from protobuf enum lattice.daemon.v1.PeerDigest.Verdict
@@ -2887,6 +2893,12 @@ export interface UpgradeStoreRequest {
      * @generated from protobuf field: bool dry_run = 2
      */
     dryRun: boolean;
+    /**
+     * Makes all members accept that the new version gives earlier writes other results.
+     *
+     * @generated from protobuf field: optional bool accept_changes = 4
+     */
+    acceptChanges?: boolean;
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.UpgradeStoreReply
@@ -3393,6 +3405,38 @@ export interface TableDigest {
      * @generated from protobuf field: bytes sum = 3
      */
     sum: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.MarkKeysRequest
+ */
+export interface MarkKeysRequest {
+    /**
+     * @generated from protobuf field: string store = 1
+     */
+    store: string;
+    /**
+     * The stored name of the table. Empty for keys and logs.
+     *
+     * @generated from protobuf field: string table = 2
+     */
+    table: string;
+    /**
+     * The id of the circle that has the table. Empty for any other table.
+     *
+     * @generated from protobuf field: bytes circle = 3
+     */
+    circle: Uint8Array;
+}
+/**
+ * @generated from protobuf message lattice.daemon.v1.MarkKeysReply
+ */
+export interface MarkKeysReply {
+    /**
+     * The first is for new exports. The others are from before a change of members.
+     *
+     * @generated from protobuf field: repeated bytes keys = 1
+     */
+    keys: Uint8Array[];
 }
 /**
  * @generated from protobuf message lattice.daemon.v1.ExplainRequest
@@ -7506,7 +7550,8 @@ class PeerDigest$Type extends MessageType<PeerDigest> {
         super("lattice.daemon.v1.PeerDigest", [
             { no: 1, name: "peer", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "name", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "verdict", kind: "enum", T: () => ["lattice.daemon.v1.PeerDigest.Verdict", PeerDigest_Verdict, "VERDICT_"] }
+            { no: 3, name: "verdict", kind: "enum", T: () => ["lattice.daemon.v1.PeerDigest.Verdict", PeerDigest_Verdict, "VERDICT_"] },
+            { no: 4, name: "versions", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/ }
         ]);
     }
 }
@@ -7533,7 +7578,8 @@ class UpgradeStoreRequest$Type extends MessageType<UpgradeStoreRequest> {
     constructor() {
         super("lattice.daemon.v1.UpgradeStoreRequest", [
             { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 2, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ }
+            { no: 2, name: "dry_run", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
+            { no: 4, name: "accept_changes", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
 }
@@ -7807,6 +7853,32 @@ class TableDigest$Type extends MessageType<TableDigest> {
  * @generated MessageType for protobuf message lattice.daemon.v1.TableDigest
  */
 export const TableDigest = /* @__PURE__ */ new TableDigest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class MarkKeysRequest$Type extends MessageType<MarkKeysRequest> {
+    constructor() {
+        super("lattice.daemon.v1.MarkKeysRequest", [
+            { no: 1, name: "store", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "circle", kind: "scalar", T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.MarkKeysRequest
+ */
+export const MarkKeysRequest = /* @__PURE__ */ new MarkKeysRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class MarkKeysReply$Type extends MessageType<MarkKeysReply> {
+    constructor() {
+        super("lattice.daemon.v1.MarkKeysReply", [
+            { no: 1, name: "keys", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.daemon.v1.MarkKeysReply
+ */
+export const MarkKeysReply = /* @__PURE__ */ new MarkKeysReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class ExplainRequest$Type extends MessageType<ExplainRequest> {
     constructor() {
@@ -9160,7 +9232,7 @@ export const NodeService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.No
     { name: "Attention", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List what is not in sync or needs attention, in all stores", "lattice.options.v1.paired_device": "allow" }, I: AttentionRequest, O: AttentionReply },
     { name: "SetName", options: { "lattice.options.v1.summary": "Name this node in all its stores", "lattice.options.v1.paired_device": "allow" }, I: SetNodeNameRequest, O: SetNodeNameReply },
     { name: "NewPhrase", options: { "lattice.options.v1.summary": "Draw the words of a recovery phrase; the node does not keep them", "lattice.options.v1.paired_device": "deny" }, I: NewPhraseRequest, O: NewPhraseReply },
-    { name: "CreatePerson", options: { "lattice.options.v1.summary": "Use a recovery phrase for the stores that this node creates or joins from now on, and for those without one", "lattice.options.v1.paired_device": "deny" }, I: CreatePersonRequest, O: Person },
+    { name: "CreatePerson", options: { "lattice.options.v1.summary": "Use a recovery phrase for new stores, and for those without one", "lattice.options.v1.paired_device": "deny" }, I: CreatePersonRequest, O: Person },
     { name: "ReplacePhrase", options: { "lattice.options.v1.summary": "Make a recovery phrase the only one of this node's person, in all its stores", "lattice.options.v1.paired_device": "deny" }, I: ReplacePhraseRequest, O: ReplacePhraseReply },
     { name: "RenamePerson", options: { "lattice.options.v1.summary": "Name the person that this node belongs to, in all its stores", "lattice.options.v1.paired_device": "allow" }, I: RenamePersonRequest, O: Person },
     { name: "CreateTeam", options: { "lattice.options.v1.summary": "Create an encrypted team with a window, for all devices of this node's account", "lattice.options.v1.paired_device": "deny-phrase" }, I: CreateTeamRequest, O: Store },
@@ -9208,10 +9280,10 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Erase", options: { "lattice.options.v1.summary": "Delete a key, and erase the whole past of a store with a window on all members", "lattice.options.v1.paired_device": "allow" }, I: EraseRequest, O: Window },
     { name: "KeepArchives", options: { "lattice.options.v1.summary": "Choose how long this node keeps the writes that checkpoints have replaced", "lattice.options.v1.paired_device": "allow" }, I: KeepArchivesRequest, O: Window },
     { name: "ListTasks", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show the progress of running verifications and rebuilds", "lattice.options.v1.paired_device": "allow" }, I: ListTasksRequest, O: ListTasksReply },
-    { name: "Copy", options: { "lattice.options.v1.summary": "Copy the current data of a store and its child stores into a new root store, as new writes of this node", "lattice.options.v1.paired_device": "allow" }, I: CopyStoreRequest, O: Store },
+    { name: "Copy", options: { "lattice.options.v1.summary": "Copy the current data of a store and its children into a new root store", "lattice.options.v1.paired_device": "allow" }, I: CopyStoreRequest, O: Store },
     { name: "Pipeline", options: { "lattice.options.v1.summary": "Call several methods of a store in order, up to the first error", "lattice.options.v1.paired_device": "allow" }, I: PipelineRequest, O: PipelineReply },
     { name: "CallAt", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Call a query of a store as it was at an earlier time", "lattice.options.v1.paired_device": "allow" }, I: CallAtRequest, O: CallReply },
-    { name: "Restore", options: { "lattice.options.v1.summary": "Write the values of an earlier time again, and delete the keys that did not exist then", "lattice.options.v1.paired_device": "allow" }, I: RestoreStoreRequest, O: RestoreStoreReply },
+    { name: "Restore", options: { "lattice.options.v1.summary": "Write the values of an earlier time again, and delete newer keys", "lattice.options.v1.paired_device": "allow" }, I: RestoreStoreRequest, O: RestoreStoreReply },
     { name: "Revert", options: { "lattice.options.v1.summary": "Take some writes back, and keep all others", "lattice.options.v1.paired_device": "allow" }, I: RevertRequest, O: RevertReply },
     { name: "Export", serverStreaming: true, options: { "lattice.options.v1.summary": "Read a store and its child stores as a signed export file", "lattice.options.v1.paired_device": "allow" }, I: ExportRequest, O: ExportPart },
     { name: "CheckImport", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Check that this node can import the export file with this header", "lattice.options.v1.paired_device": "allow" }, I: ExportHeader, O: CheckImportReply },
@@ -9236,6 +9308,7 @@ export const StoreService = /* @__PURE__ */ new ServiceType("lattice.daemon.v1.S
     { name: "Forks", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List forks", "lattice.options.v1.paired_device": "allow" }, I: ListRequest, O: ForksReply },
     { name: "Digest", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show digests of the state and its tables", "lattice.options.v1.paired_device": "allow" }, I: StoreRequest, O: DigestReply },
     { name: "Explain", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Explain a conflict, for example of a key: who wrote what, and which write is shown", "lattice.options.v1.paired_device": "allow" }, I: ExplainRequest, O: ExplainReply },
+    { name: "MarkKeys", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Derive the keys for $base in exports", "lattice.options.v1.paired_device": "allow" }, I: MarkKeysRequest, O: MarkKeysReply },
     { name: "Why", options: { "lattice.options.v1.summary": "Try to sync with members, and name the step that fails and what to do", "lattice.options.v1.paired_device": "allow" }, I: WhyRequest, O: WhyReply },
     { name: "ListPeers", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "List the members of a store", "lattice.options.v1.paired_device": "allow" }, I: ListRequest, O: ListPeersReply },
     { name: "Receipts", idempotency: "NO_SIDE_EFFECTS", options: { "lattice.options.v1.summary": "Show what each member lacks, and what all active members hold", "lattice.options.v1.paired_device": "allow" }, I: ReceiptsRequest, O: ReceiptsReply },

@@ -270,6 +270,12 @@ export interface Hello {
      * @generated from protobuf field: optional bool asks_back = 17
      */
     asksBack?: boolean;
+    /**
+     * The session is on a stream, and the sender answers DigestRequest. Nodes always answer it.
+     *
+     * @generated from protobuf field: optional bool digests = 18
+     */
+    digests?: boolean;
 }
 /**
  * One step of a handover. With only the store, it asks where to begin. Each request gets a HandoverReply.
@@ -801,6 +807,16 @@ export interface Reply {
  * @generated from protobuf message lattice.sync.v1.DigestRequest
  */
 export interface DigestRequest {
+    /**
+     * The sender's code, as in StateSummary. A receiver adds `results` to its summary if the rows cannot decide.
+     *
+     * @generated from protobuf field: optional uint32 layout = 1
+     */
+    layout?: number;
+    /**
+     * @generated from protobuf field: optional uint32 schema = 2
+     */
+    schema?: number;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.Digest
@@ -826,6 +842,53 @@ export interface Digest {
      * @generated from protobuf field: optional bool returning = 4
      */
     returning?: boolean;
+    /**
+     * Absent if `partial` is set, and in release 0.6.
+     *
+     * @generated from protobuf field: lattice.sync.v1.StateSummary summary = 5
+     */
+    summary?: StateSummary;
+}
+/**
+ * What a member's code has made of its writes (weaver.md §8).
+ *
+ * @generated from protobuf message lattice.sync.v1.StateSummary
+ */
+export interface StateSummary {
+    /**
+     * The versions of the member's code for the store type.
+     *
+     * @generated from protobuf field: uint32 schema = 1
+     */
+    schema: number;
+    /**
+     * @generated from protobuf field: uint32 layout = 2
+     */
+    layout: number;
+    /**
+     * A hash of all that a state follows from, except the code. Summaries with different ones say nothing about each other.
+     *
+     * @generated from protobuf field: bytes basis = 3
+     */
+    basis: Uint8Array;
+    /**
+     * A hash of the rows.
+     *
+     * @generated from protobuf field: bytes digest = 4
+     */
+    digest: Uint8Array;
+    /**
+     * A hash of what the state shows. It is present only for a peer with another layout.
+     *
+     * @generated from protobuf field: optional bytes results = 5
+     */
+    results?: Uint8Array;
+    /**
+     * For `read` and each query of a JSON type: 6 bytes of a hash of the question, and 6 of a hash of the answer.
+     *
+     * @generated from protobuf field: optional bytes samples = 6
+     */
+    samples?: Uint8Array;
 }
 /**
  * @generated from protobuf message lattice.sync.v1.Receipts
@@ -904,9 +967,18 @@ export interface ReceiptBody {
      */
     timeMs: number;
     /**
+     * They are encoded last, so that the receiver of a short receipt can append them.
+     *
      * @generated from protobuf field: repeated lattice.sync.v1.Tip tips = 5
      */
     tips: Tip[];
+    /**
+     * An encoded StateSummary of exactly these writes. In an encrypted store it is encrypted, so that no keeper can confirm
+     * guessed values. Absent while the state is incomplete, and in release 0.6.
+     *
+     * @generated from protobuf field: optional bytes state = 6
+     */
+    state?: Uint8Array;
 }
 /**
  * Short-lived values of members, which are never stored.
@@ -1690,7 +1762,8 @@ class Hello$Type extends MessageType<Hello> {
             { no: 14, name: "checkpoint", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
             { no: 15, name: "quota", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
             { no: 16, name: "handover", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
-            { no: 17, name: "asks_back", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 17, name: "asks_back", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 18, name: "digests", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<Hello>): Hello {
@@ -1761,6 +1834,9 @@ class Hello$Type extends MessageType<Hello> {
                 case /* optional bool asks_back */ 17:
                     message.asksBack = reader.bool();
                     break;
+                case /* optional bool digests */ 18:
+                    message.digests = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -1824,6 +1900,9 @@ class Hello$Type extends MessageType<Hello> {
         /* optional bool asks_back = 17; */
         if (message.asksBack !== undefined)
             writer.tag(17, WireType.Varint).bool(message.asksBack);
+        /* optional bool digests = 18; */
+        if (message.digests !== undefined)
+            writer.tag(18, WireType.Varint).bool(message.digests);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3442,7 +3521,10 @@ export const Reply = /* @__PURE__ */ new Reply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class DigestRequest$Type extends MessageType<DigestRequest> {
     constructor() {
-        super("lattice.sync.v1.DigestRequest", []);
+        super("lattice.sync.v1.DigestRequest", [
+            { no: 1, name: "layout", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
+            { no: 2, name: "schema", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ }
+        ]);
     }
     create(value?: PartialMessage<DigestRequest>): DigestRequest {
         const message = globalThis.Object.create((this.messagePrototype!));
@@ -3455,6 +3537,12 @@ class DigestRequest$Type extends MessageType<DigestRequest> {
         while (reader.pos < end) {
             let [fieldNo, wireType] = reader.tag();
             switch (fieldNo) {
+                case /* optional uint32 layout */ 1:
+                    message.layout = reader.uint32();
+                    break;
+                case /* optional uint32 schema */ 2:
+                    message.schema = reader.uint32();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3467,6 +3555,12 @@ class DigestRequest$Type extends MessageType<DigestRequest> {
         return message;
     }
     internalBinaryWrite(message: DigestRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* optional uint32 layout = 1; */
+        if (message.layout !== undefined)
+            writer.tag(1, WireType.Varint).uint32(message.layout);
+        /* optional uint32 schema = 2; */
+        if (message.schema !== undefined)
+            writer.tag(2, WireType.Varint).uint32(message.schema);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3484,7 +3578,8 @@ class Digest$Type extends MessageType<Digest> {
             { no: 1, name: "fingerprint", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 2, name: "state_digest", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "partial", kind: "scalar", T: 8 /*ScalarType.BOOL*/ },
-            { no: 4, name: "returning", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
+            { no: 4, name: "returning", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ },
+            { no: 5, name: "summary", kind: "message", T: () => StateSummary }
         ]);
     }
     create(value?: PartialMessage<Digest>): Digest {
@@ -3513,6 +3608,9 @@ class Digest$Type extends MessageType<Digest> {
                 case /* optional bool returning */ 4:
                     message.returning = reader.bool();
                     break;
+                case /* lattice.sync.v1.StateSummary summary */ 5:
+                    message.summary = StateSummary.internalBinaryRead(reader, reader.uint32(), options, message.summary);
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3537,6 +3635,9 @@ class Digest$Type extends MessageType<Digest> {
         /* optional bool returning = 4; */
         if (message.returning !== undefined)
             writer.tag(4, WireType.Varint).bool(message.returning);
+        /* lattice.sync.v1.StateSummary summary = 5; */
+        if (message.summary)
+            StateSummary.internalBinaryWrite(message.summary, writer.tag(5, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3547,6 +3648,91 @@ class Digest$Type extends MessageType<Digest> {
  * @generated MessageType for protobuf message lattice.sync.v1.Digest
  */
 export const Digest = /* @__PURE__ */ new Digest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class StateSummary$Type extends MessageType<StateSummary> {
+    constructor() {
+        super("lattice.sync.v1.StateSummary", [
+            { no: 1, name: "schema", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 2, name: "layout", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 3, name: "basis", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 4, name: "digest", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
+            { no: 5, name: "results", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ },
+            { no: 6, name: "samples", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
+        ]);
+    }
+    create(value?: PartialMessage<StateSummary>): StateSummary {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.schema = 0;
+        message.layout = 0;
+        message.basis = new Uint8Array(0);
+        message.digest = new Uint8Array(0);
+        if (value !== undefined)
+            reflectionMergePartial<StateSummary>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: StateSummary): StateSummary {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* uint32 schema */ 1:
+                    message.schema = reader.uint32();
+                    break;
+                case /* uint32 layout */ 2:
+                    message.layout = reader.uint32();
+                    break;
+                case /* bytes basis */ 3:
+                    message.basis = reader.bytes();
+                    break;
+                case /* bytes digest */ 4:
+                    message.digest = reader.bytes();
+                    break;
+                case /* optional bytes results */ 5:
+                    message.results = reader.bytes();
+                    break;
+                case /* optional bytes samples */ 6:
+                    message.samples = reader.bytes();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: StateSummary, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* uint32 schema = 1; */
+        if (message.schema !== 0)
+            writer.tag(1, WireType.Varint).uint32(message.schema);
+        /* uint32 layout = 2; */
+        if (message.layout !== 0)
+            writer.tag(2, WireType.Varint).uint32(message.layout);
+        /* bytes basis = 3; */
+        if (message.basis.length)
+            writer.tag(3, WireType.LengthDelimited).bytes(message.basis);
+        /* bytes digest = 4; */
+        if (message.digest.length)
+            writer.tag(4, WireType.LengthDelimited).bytes(message.digest);
+        /* optional bytes results = 5; */
+        if (message.results !== undefined)
+            writer.tag(5, WireType.LengthDelimited).bytes(message.results);
+        /* optional bytes samples = 6; */
+        if (message.samples !== undefined)
+            writer.tag(6, WireType.LengthDelimited).bytes(message.samples);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.sync.v1.StateSummary
+ */
+export const StateSummary = /* @__PURE__ */ new StateSummary$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class Receipts$Type extends MessageType<Receipts> {
     constructor() {
@@ -3687,7 +3873,8 @@ class ReceiptBody$Type extends MessageType<ReceiptBody> {
             { no: 2, name: "copy", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "serial", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
             { no: 4, name: "time_ms", kind: "scalar", T: 4 /*ScalarType.UINT64*/, L: 2 /*LongType.NUMBER*/ },
-            { no: 5, name: "tips", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Tip }
+            { no: 5, name: "tips", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Tip },
+            { no: 6, name: "state", kind: "scalar", opt: true, T: 12 /*ScalarType.BYTES*/ }
         ]);
     }
     create(value?: PartialMessage<ReceiptBody>): ReceiptBody {
@@ -3721,6 +3908,9 @@ class ReceiptBody$Type extends MessageType<ReceiptBody> {
                 case /* repeated lattice.sync.v1.Tip tips */ 5:
                     message.tips.push(Tip.internalBinaryRead(reader, reader.uint32(), options));
                     break;
+                case /* optional bytes state */ 6:
+                    message.state = reader.bytes();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3748,6 +3938,9 @@ class ReceiptBody$Type extends MessageType<ReceiptBody> {
         /* repeated lattice.sync.v1.Tip tips = 5; */
         for (let i = 0; i < message.tips.length; i++)
             Tip.internalBinaryWrite(message.tips[i], writer.tag(5, WireType.LengthDelimited).fork(), options).join();
+        /* optional bytes state = 6; */
+        if (message.state !== undefined)
+            writer.tag(6, WireType.LengthDelimited).bytes(message.state);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

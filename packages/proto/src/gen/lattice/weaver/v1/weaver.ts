@@ -574,6 +574,12 @@ export interface SetSchema {
      * @generated from protobuf field: uint32 schema = 1
      */
     schema: number;
+    /**
+     * This schema may give earlier writes other results. An admin can say so even if the store has the schema already.
+     *
+     * @generated from protobuf field: optional bool accepts_changes = 2
+     */
+    acceptsChanges?: boolean;
 }
 // Rows of the system table.
 
@@ -2372,7 +2378,8 @@ export const SetMemberName = /* @__PURE__ */ new SetMemberName$Type();
 class SetSchema$Type extends MessageType<SetSchema> {
     constructor() {
         super("lattice.weaver.v1.SetSchema", [
-            { no: 1, name: "schema", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+            { no: 1, name: "schema", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 2, name: "accepts_changes", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/ }
         ]);
     }
     create(value?: PartialMessage<SetSchema>): SetSchema {
@@ -2390,6 +2397,9 @@ class SetSchema$Type extends MessageType<SetSchema> {
                 case /* uint32 schema */ 1:
                     message.schema = reader.uint32();
                     break;
+                case /* optional bool accepts_changes */ 2:
+                    message.acceptsChanges = reader.bool();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -2405,6 +2415,9 @@ class SetSchema$Type extends MessageType<SetSchema> {
         /* uint32 schema = 1; */
         if (message.schema !== 0)
             writer.tag(1, WireType.Varint).uint32(message.schema);
+        /* optional bool accepts_changes = 2; */
+        if (message.acceptsChanges !== undefined)
+            writer.tag(2, WireType.Varint).bool(message.acceptsChanges);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

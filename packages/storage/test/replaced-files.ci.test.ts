@@ -106,6 +106,17 @@ it("a read says what has happened if only the table of readers was overwritten",
   expect(() => storage.table("t").get(u64be(1))).toThrow("was deleted, moved or replaced while in use");
 });
 
+it("a measurement says that the file was deleted", async () => {
+  const { data, sh } = scene();
+  await using storage = openLmdbStorage({
+    path: join(data, "state.db"),
+    tables: ["t"],
+    durability: "checkpoint",
+  });
+  sh("rm -r data");
+  expect(() => storage.size()).toThrow("was deleted, moved or replaced while in use");
+});
+
 it("a checkpoint fails after a copy over its file", async () => {
   const { data, sh, contents } = scene();
   await using storage = openLmdbStorage({

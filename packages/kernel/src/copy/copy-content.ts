@@ -1,8 +1,13 @@
 /** Writes the content of one store into another of the same type, in steps that let the node answer meanwhile. */
-import { bytesKey, equalBytes, type Intention, type IntentionId } from "@lattice/model";
-import { decodeOps, StepBudget, type Store } from "@lattice/kernel";
-import { cipherOf, stateOf, decodePayload, openPayload } from "@lattice/kernel/internal";
-import type { TeamCopy } from "@lattice/store";
+import { assert, bytesKey, equalBytes, type Intention, type IntentionId } from "@lattice/model";
+import { isJsonStoreType, type TeamCopy } from "@lattice/store";
+import { cipherOf } from "../base/cipher.ts";
+import { StepBudget } from "../base/step-budget.ts";
+import { ownRole } from "../driver/call-permission.ts";
+import { stateOf } from "../driver/state.ts";
+import type { Store } from "../driver/store.ts";
+import { decodeOps } from "../state/decode-ops.ts";
+import { decodePayload, openPayload } from "../state/payload.ts";
 
 /** Changes a payload on its way into the copy. */
 export type Rewrite = (payload: object) => object;
@@ -50,7 +55,7 @@ export async function copyState(from: Store, to: Store, options: StateCopyOption
   let budget = new StepBudget();
   try {
     for (const payload of readsAtOnce ? [...payloads] : payloads) {
-      writing.push(to.submit(rewrite?.(payload) ?? payload));
+      writing.push(submitRecreated(to, rewrite?.(payload) ?? payload));
       // `submit` has already added the write to the log, unless it has failed.
       budget.spendOnRow(written.get(written.ownTip().id)!.intention.body.length);
       if (!budget.isSpent || merges) continue;
@@ -65,6 +70,15 @@ export async function copyState(from: Store, to: Store, options: StateCopyOption
   }
 }
 
+/** The newest version of a JSON type may refuse data that an earlier one has accepted, so that one then writes it. */
+function submitRecreated(to: Store, payload: object): Promise<unknown> {
+  const { type, author, roster } = to;
+  if (type.oldestSchema === undefined || !isJsonStoreType(type)) return to.submit(payload);
+  const trial = { author, person: roster.person, role: ownRole(to), read: stateOf(to).tables };
+  const accepted = type.json.acceptingVersion(trial, payload as { op: string });
+  return accepted === undefined ? to.submit(payload) : to.submitCopy(accepted.payload, accepted.schema);
+}
+
 /** Copies in the order of ids, because that order decides which of several competing writes wins. */
 export async function copyHistory(from: Store, to: Store, { signal, rewrite }: CopyOptions): Promise<void> {
   const newIds = new Map<string, IntentionId>();
@@ -77,7 +91,8 @@ export async function copyHistory(from: Store, to: Store, { signal, rewrite }: C
       const original = payloadOf(from, intention);
       if (original === undefined) continue;
       const payload = rewrite?.(original) ?? original;
-      writing.push(to.submit(from.type.replaceIds?.(payload, newIdOf) ?? payload));
+      const renamed = (from.type.replaceIds?.(payload, newIdOf) ?? payload) as object;
+      writing.push(to.submitCopy(renamed, schemaOfWrite(intention)));
       // `submit` has already added the write to the log, and resolves when it is on disk.
       newIds.set(bytesKey(intention.id), to.history.local.ownTip().id);
     }
@@ -93,6 +108,13 @@ export async function whenKeyed(store: Store): Promise<void> {
     await keying;
     keying = cipherOf(store)?.whenReady();
   }
+}
+
+/** Requires a write for which `payloadOf` has a result. */
+export function schemaOfWrite(intention: Intention): number {
+  const op = decodeOps(intention)?.op;
+  assert(op?.oneofKind === "app", "the write has an op of the store's type");
+  return op.app.schema;
 }
 
 /** Returns undefined if the op is not of the store's type or has no effect. */

@@ -17,7 +17,7 @@ import { kvstore } from "@lattice/kvstore";
 import { HybridClock, sha256, systemClock, systemRandom } from "@lattice/model";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { addKey, KeyKind } from "../../../test/harness/stores/add-key.ts";
-import { Device } from "../../../test/harness/stores/device.ts";
+import { StoreHolder } from "../../../test/harness/stores/store-holder.ts";
 import { authorIn, copyStore, serveStore, syncStore } from "../src/index.ts";
 import { HAND_ON_STALL_MS } from "../src/limits.ts";
 import {
@@ -275,9 +275,9 @@ describe("a store that needs a node", () => {
       });
       return closedAfterTest(await openStore({ directory, type: kvstore, genesis }));
     },
-    "is encrypted": async () => closedAfterTest((await Device.found("ann", { isEncrypted: true })).root),
+    "is encrypted": async () => closedAfterTest((await StoreHolder.found("ann", { isEncrypted: true })).root),
     "begins at a checkpoint": async () => {
-      const ann = await Device.found("ann");
+      const ann = await StoreHolder.found("ann");
       const store = await ann.createChild(kvstore, { windowMs: 60_000 });
       const { intention, signature } = store.history.genesis;
       await put(store, "old");

@@ -48,7 +48,7 @@ export function coversAll(clocks: Clocks, writes: Clocks): boolean {
   return true;
 }
 
-function covers(clocks: Clocks, device: string, clock: bigint): boolean {
+export function covers(clocks: Clocks, device: string, clock: bigint): boolean {
   return clock <= (clocks.get(device) ?? -1n);
 }
 
