@@ -93,12 +93,13 @@ describe("stores", () => {
 });
 
 describe("the end of a log", () => {
-  const entry = (place: number): LogEntry => ({
+  const entry = (place: number, turn = 0): LogEntry => ({
     content: new Uint8Array(0),
     timeMs: 0n,
     author: new Uint8Array(0),
     hash: new Uint8Array(0),
-    cursor: Uint8Array.of(place >> 16, (place >> 8) & 255, place & 255),
+    // The end of a cursor differs between reads.
+    cursor: Uint8Array.of(place >> 16, (place >> 8) & 255, place & 255, ...new Uint8Array(45), turn),
   });
   const places = (run: readonly LogEntry[]): number[] =>
     run.map(({ cursor }) => cursor[0]! * 65536 + cursor[1]! * 256 + cursor[2]!);

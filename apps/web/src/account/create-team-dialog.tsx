@@ -37,7 +37,7 @@ export function CreateTeamDialog({ onClose }: { readonly onClose: () => void }):
           label="Name"
           value={draft.name}
           onChange={(name) => setDraft({ ...draft, name })}
-          help="It is encrypted, and keeps 30 days of history."
+          help="It is encrypted, and keeps 30 days of history, or all of it if its type needs that."
         />
         <SelectField
           label="What it holds"

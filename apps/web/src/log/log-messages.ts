@@ -5,7 +5,7 @@ export interface LogEntry {
   readonly timeMs: bigint;
   readonly author: Uint8Array;
   readonly hash: Uint8Array;
-  /** Position in the log. */
+  /** Starts with the entry's place in the log. */
   readonly cursor: Uint8Array;
 }
 

@@ -115,7 +115,7 @@ function LogLines({ id, tail, entries, isSearch }: LogLinesProps): ReactNode {
     count: entries.length,
     getScrollElement: () => scroller.current,
     estimateSize: () => LINE_PX,
-    getItemKey: (index) => toHex(entries[index]!.cursor),
+    getItemKey: (index) => toHex(entries[index]!.hash),
     overscan: 10,
   });
   const unseen = useStayingAtEnd({ scroller, entries, isAtEnd, size: virtualizer.getTotalSize() });

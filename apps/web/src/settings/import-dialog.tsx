@@ -1,17 +1,15 @@
-/** Restores a backup, or adds keys from JSON Lines. It checks the whole file and says what it would change before it writes. */
+/** Restores a backup, or imports CSV or JSON Lines. It checks the whole file and says what it would change before it writes. */
 import { useMutation } from "@tanstack/react-query";
-import { useEffect, useId, useRef, useState, type ReactNode } from "react";
+import { Suspense, useEffect, useId, useRef, useState, type ReactNode } from "react";
 import { sha256 } from "@lattice/model";
-import { LatticeError } from "@lattice/model/errors";
 import type { daemon } from "@lattice/proto";
 import type { Imported } from "@lattice/rpc/backup";
 import { toHex } from "@lattice/model/internal/bytes";
-import { lattice } from "../connection/lattice.ts";
 import { isOtherDevice } from "../connection/other-device.ts";
 import { reloadStores, useNodeStatus, useStores } from "../data/queries.ts";
-import { describeMethods } from "../data/store-methods.ts";
 import { Button } from "../parts/button.tsx";
 import { Dialog } from "../parts/dialog.tsx";
+import { lazyView } from "../parts/lazy-view.ts";
 import { Notice, Problem } from "../parts/notice.tsx";
 import { Time } from "../parts/time.tsx";
 import { closeToast, toast, useToast } from "../parts/toast.ts";
@@ -19,14 +17,13 @@ import { UserText } from "../parts/user-text.tsx";
 import { PhraseField } from "../people/phrase-field.tsx";
 import { navigate } from "../routing/navigation.tsx";
 import { storePath } from "../routing/route.ts";
-import { accessOf } from "../stores/store-access.ts";
 import { storeTitle } from "../stores/store-tree.ts";
 import { countOf } from "../text/numbers.ts";
 import { sentence } from "../text/sentence.ts";
 import { checkBackup, importBackup, isBackup, type Reading } from "./import-file.ts";
-import { checkKeys, importKeys, type CheckedKeys } from "./import-keys.ts";
-import { KeyChanges } from "./key-changes.tsx";
 import "./settings.css";
+
+const PlainImport = lazyView(() => import("./plain-import/plain-import.tsx"), "PlainImport");
 
 const STOPPED = "The import stopped, and a part may be imported. Import the file again to complete it.";
 
@@ -36,7 +33,11 @@ export interface ImportDialogProps {
   readonly onClose: () => void;
 }
 
-type Checked = { readonly file: File; readonly header: daemon.ExportHeader } | CheckedKeys;
+interface Checked {
+  readonly file: File;
+  /** Undefined if the file is not a backup. */
+  readonly header: daemon.ExportHeader | undefined;
+}
 
 export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
   const fieldId = useId();
@@ -50,9 +51,9 @@ export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
     return { signal: running.current.signal, onProgress: setShare };
   };
   const check = useMutation({ mutationFn: (file: File) => checkFile(file, store, begin()) });
-  const backup = useBackup(
-    check.data !== undefined && "header" in check.data ? check.data.header : undefined,
-  );
+  const backup = useBackup(check.data?.header);
+  const plainFile = backup === undefined ? check.data?.file : undefined;
+  const [isPlainBusy, setPlainBusy] = useState(false);
   // The import changes what this device has, and the form must not change while it runs or after it has failed.
   const [hasAsked, setHasAsked] = useState(false);
   const asksPhrase = (hasAsked || backup?.needsPhrase === true) && !isOtherDevice();
@@ -60,19 +61,13 @@ export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
   const write = useMutation({
     // The cache must not keep the phrase after the dialog closes.
     gcTime: 0,
-    mutationFn: async (checked: Checked): Promise<Imported | undefined> => {
-      if ("header" in checked) {
-        setHasAsked(asksPhrase);
-        const restoring = { phrase: asksPhrase ? phrase.trim() : "", isNew: backup?.isNew === true };
-        return await importBackup(checked.file, { ...begin(), ...restoring });
-      }
-      await importKeys(checked, begin());
-      onClose();
-      return undefined;
+    mutationFn: async ({ file }: Checked): Promise<Imported> => {
+      setHasAsked(asksPhrase);
+      const restoring = { phrase: asksPhrase ? phrase.trim() : "", isNew: backup?.isNew === true };
+      return await importBackup(file, { ...begin(), ...restoring });
     },
-    onError: (_error, checked) => {
-      // An import of keys has its own notice, with Undo.
-      if ("header" in checked && running.current?.signal.aborted === true) toast({ text: STOPPED });
+    onError: () => {
+      if (running.current?.signal.aborted === true) toast({ text: STOPPED });
     },
     onSuccess: () => {
       if (notice?.text === STOPPED) closeToast(notice.id);
@@ -105,25 +100,14 @@ export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
             className="import-file"
             type="file"
             aria-describedby={`${fieldId}-help`}
-            disabled={write.isPending}
+            disabled={write.isPending || isPlainBusy}
             onChange={(event) => choose(event.target.files?.[0])}
           />
           <p className="field-help" id={`${fieldId}-help`}>
-            {store === undefined ? (
-              "A backup (.lattice)."
-            ) : (
-              <>
-                A backup (.lattice), or JSON Lines with <code>key</code> and <code>value</code>. For CSV and
-                tables, run <code>lattice store import FILE</code>.
-              </>
-            )}
+            {store === undefined ? "A backup (.lattice)." : "A backup (.lattice), CSV or JSON Lines."}
           </p>
         </div>
-        {check.data === undefined ? null : "header" in check.data ? (
-          <BackupSummary backup={backup!} store={store} />
-        ) : (
-          <KeyChanges keys={check.data.preview} repeatCount={check.data.overriddenLines.size} />
-        )}
+        {backup && <BackupSummary backup={backup} store={store} />}
         {backup?.needsPhrase === true && isOtherDevice() ? (
           <Notice kind="warning">
             Another device made this backup. To enter its recovery phrase, open the page on the node’s own
@@ -147,38 +131,37 @@ export function ImportDialog({ store, onClose }: ImportDialogProps): ReactNode {
         ) : null}
         <Problem what="Cannot import this file" error={check.error} />
         <Problem what="The import stopped" error={write.error} isLasting />
-        <div className="form-end">
-          <Button onClick={onClose}>Cancel</Button>
-          <Button
-            variant="primary"
-            disabled={check.data === undefined}
-            isBusy={write.isPending}
-            onClick={submit}
-          >
-            Import
-          </Button>
-        </div>
+        {plainFile && store ? (
+          <Suspense>
+            <PlainImport
+              key={check.submittedAt}
+              file={plainFile}
+              store={store}
+              onBusy={setPlainBusy}
+              onClose={onClose}
+            />
+          </Suspense>
+        ) : (
+          <div className="form-end">
+            <Button onClick={onClose}>Cancel</Button>
+            <Button
+              variant="primary"
+              disabled={check.data === undefined}
+              isBusy={write.isPending}
+              onClick={submit}
+            >
+              Import
+            </Button>
+          </div>
+        )}
       </div>
     </Dialog>
   );
 }
 
 async function checkFile(file: File, store: daemon.Store | undefined, reading: Reading): Promise<Checked> {
-  if (store === undefined || (await isBackup(file)))
-    return { file, header: await checkBackup(file, reading) };
-  const id = toHex(store.id);
-  const methods = await describeMethods(lattice, id, reading.signal);
-  if (methods.service !== "lattice.kvstore.v1.KvStore")
-    throw new LatticeError(
-      "failed-precondition",
-      'it is not a backup, and this store has no keys: choose a backup, or use "lattice store import FILE" for tables',
-    );
-  if (!accessOf(await lattice.store.status({ store: id })).mayWrite)
-    throw new LatticeError(
-      "permission-denied",
-      "it is not a backup, and this device cannot write to the store",
-    );
-  return await checkKeys({ file, id, methods }, reading);
+  const isPlain = store !== undefined && !(await isBackup(file));
+  return { file, header: isPlain ? undefined : await checkBackup(file, reading) };
 }
 
 interface Backup {

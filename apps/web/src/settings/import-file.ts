@@ -55,7 +55,7 @@ export async function importBackup(
   };
 }
 
-export async function* chunksOf(file: File, { signal, onProgress }: Reading): AsyncGenerator<Uint8Array> {
+async function* chunksOf(file: File, { signal, onProgress }: Reading): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < file.size; at += CHUNK_BYTES) {
     signal.throwIfAborted();
     onProgress(at / file.size);

@@ -50,7 +50,7 @@ export function SettingsTab({ store, onAction }: SettingsTabProps): ReactNode {
         <NameSetting store={store} mayRename={mayArrange} />
         <Setting
           name="Import"
-          help="Restore a backup, or add keys from a file."
+          help="Restore a backup, or import CSV or JSON Lines."
           actions={
             <Button icon="upload" onClick={() => setImporting(true)}>
               Import

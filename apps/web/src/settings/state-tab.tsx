@@ -212,9 +212,10 @@ function Verified({ reply }: { readonly reply: daemon.VerifyReply }): ReactNode 
         {[...reply.problems, ...reply.warnings].map((problem) => (
           <li key={problem}>{problem}</li>
         ))}
-        {reply.peers.map(({ peer, name, verdict }) => (
+        {reply.peers.map(({ peer, name, verdict, versions }) => (
           <li key={toHex(peer)}>
             <Identity publicKey={peer} name={name} />: {VERDICTS[verdict] ?? "unknown"}
+            {versions === undefined ? null : ` (${versions})`}
           </li>
         ))}
       </ul>

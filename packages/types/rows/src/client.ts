@@ -28,7 +28,7 @@ export {
   joinClocks,
   toClockText,
   type Clocks,
-} from "./news/clocks.ts";
+} from "@lattice/store/internal/clocks";
 export { groupOf } from "./news/group.ts";
 export { markLanguage, orderTermOf } from "./order-term.ts";
 export {

@@ -74,8 +74,6 @@ export const ORDER_COUNT_MAX = 8;
 export const CONDITION_COUNT_MAX = 64;
 /** The values of the operator `in`. */
 export const CHOICE_COUNT_MAX = 5000;
-/** The fields by which a dump compares rows with the lines of a file. */
-export const LIKENESS_FIELD_COUNT_MAX = 64;
 /** The queries that one stream loads. */
 export const QUERY_COUNT_MAX = 1000;
 /** The *relations* of one request. Each names a field that refers to a parent row. */

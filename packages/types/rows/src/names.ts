@@ -77,7 +77,7 @@ function textProblem(what: string, text: string, bytesMax: number): string | und
   // Apps use these checks too, and a caller without types may pass anything.
   if (typeof text !== "string" || text === "") return `${what} must be a text that is not empty`;
   if (!fitsInBytes(text, bytesMax))
-    return `${what} has ${byteCount(text)} bytes; at most ${bytesMax} are allowed`;
+    return `${what} has ${byteCount(text)} bytes; at most ${bytesMax} are allowed: shorten ${JSON.stringify(`${text.slice(0, 32)}…`)}`;
   if (FORBIDDEN_LETTER.test(text))
     return `${what} must be valid Unicode without control characters, which ${JSON.stringify(text)} is not`;
   return undefined;

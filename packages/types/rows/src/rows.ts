@@ -103,6 +103,7 @@ export const rows: StoreType<RowsClient> = defineStore({
   recreate,
   notRecreated,
   loadMove: async () => (await Promise.all([importMove(), loadEditing()]))[0].moveRows,
+  loadSealedValues: async () => (await loadCircles()).sealedValuesOf,
   describe,
   past: {
     async *restore(context, task) {

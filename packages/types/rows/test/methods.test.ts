@@ -27,7 +27,7 @@ test("tables tell the kinds and counts of their fields", async () => {
   expect((await ann.methods.tables({})).tables).toEqual([{ name: "t", count: 2, fields }]);
 });
 
-test("a bound with a time of day compares instants, whatever the offsets", async () => {
+test("a time of day compares instants, whatever the offsets", async () => {
   const [ann] = await pair({ due: "2030-01-08T10:00:00+02:00" });
   await write(ann, { kind: INSERT, id: "b", fields: { due: "2030-01-08T07:00:00-05:00" } });
   const idsOf = async (conditions: object): Promise<string> => {
@@ -43,6 +43,22 @@ test("a bound with a time of day compares instants, whatever the offsets", async
   expect(await idsOf({ due: { lt: "2030-01-08T08:15Z" } })).toBe("a");
   expect(await idsOf({ $or: [{ due: { gte: "2030-01-08T13:00+01:00" } }] })).toBe("b");
   expect(await idsOf({ due: { gt: "2030-01-08T00:00Z", lt: "2030-02", contains: "+02" } })).toBe("a");
+  expect(await idsOf({ due: "2030-01-08T08:00Z" })).toBe("a");
+  expect(await idsOf({ due: { in: ["never", "2030-01-08T12:00Z"] } })).toBe("b");
+  expect(await idsOf({ due: { not: "2030-01-08T08:00Z" } })).toBe("b");
+});
+
+test.each(["due", "-due", "due@de"])("the order %s sorts times by instants, over pages", async (term) => {
+  const [ann] = await pair({ due: "2030-01-08T10:00:00+02:00" });
+  await write(
+    ann,
+    { kind: INSERT, id: "b", fields: { due: "2030-01-08T07:00:00-05:00" } },
+    { kind: INSERT, id: "c", fields: { due: "later" } },
+  );
+  const request = { table: "t", orderBy: [term] };
+  const first = await ann.methods.list({ ...request, limit: 1 });
+  const rest = await ann.methods.list({ ...request, cursor: first.next });
+  expect([...first.rows, ...rest.rows].map(({ id }) => id).join()).toBe(term === "-due" ? "c,b,a" : "a,b,c");
 });
 
 test("an unknown table or field is refused with a suggestion, unless it is meant to be new", async () => {

@@ -4,7 +4,7 @@ import { syncStores, verifyStore, type Store } from "@lattice/kernel";
 import { unlock } from "@lattice/kernel/internal";
 import { copiedSnapshot, forgetDeleted, switchStore, writeSnapshot } from "@lattice/kernel/internal/pruning";
 import { expect, test, vi } from "vitest";
-import { Device } from "../../../../test/harness/stores/device.ts";
+import { StoreHolder } from "../../../../test/harness/stores/store-holder.ts";
 import { logOf } from "../../../../test/harness/stores/team.ts";
 import { rows, type RowsClient } from "../src/index.ts";
 import { changeOf, DELETE, fileNamed, INSERT, UPSERT, type Draft } from "./replicas.ts";
@@ -20,7 +20,7 @@ async function snapshotOf(store: Rows): Promise<Uint8Array[]> {
   return parts;
 }
 
-async function switched(device: Device, store: Rows, parts: readonly Uint8Array[]): Promise<Rows> {
+async function switched(device: StoreHolder, store: Rows, parts: readonly Uint8Array[]): Promise<Rows> {
   const genesis = logOf(store)[0]!;
   const name = sha256(parts[0]!);
   const { type, outerRoles: roles, author: self } = store;
@@ -34,7 +34,7 @@ const listOf = async (store: Rows) => (await store.methods.list({ table: "t" }))
 const bytesOf = (parts: readonly Uint8Array[]): number => parts.reduce((sum, { length }) => sum + length, 0);
 
 test("rows keep their conflicts and authors, all members agree, and snapshots shrink", async () => {
-  const annsDevice = await Device.found("ann", { isEncrypted: true });
+  const annsDevice = await StoreHolder.found("ann", { isEncrypted: true });
   const bensDevice = await annsDevice.admit("ben");
   let ann = await annsDevice.createChild({ ...rows, firstSchema: 1 }, { windowMs: 60_000 });
   const many = Array.from({ length: 200 }, (_, at) => ({
@@ -61,6 +61,9 @@ test("rows keep their conflicts and authors, all members agree, and snapshots sh
   expect(before[0]!.conflicts).toHaveLength(1);
 
   ben = await switched(bensDevice, ben, old);
+  await ben.state!.rebuilt();
+  // Copies on different checkpoints cannot be compared.
+  expect(ann.state!.summaries.compare(ben.state!.summaries.own())).toBe("unknown");
   await ann.raise({ schema: 2 });
   await ben.ingest(logOf(ann).slice(-2));
   for (const store of [ann, ben]) {
@@ -79,13 +82,13 @@ test("rows keep their conflicts and authors, all members agree, and snapshots sh
 });
 
 test("a search finds the right rows after a cut, a late key, a rollback and an erasure", async () => {
-  const annsDevice = await Device.found("ann", { isEncrypted: true });
+  const annsDevice = await StoreHolder.found("ann", { isEncrypted: true });
   const bensDevice = await annsDevice.admit("ben");
   const carasDevice = await annsDevice.admit("cara");
   const ann = await annsDevice.createChild(rows, { windowMs: 60_000 });
   const put = (on: Rows, id: string, title: string) =>
     on.methods.write({ changes: [changeOf({ kind: UPSERT, id, fields: { title } })] });
-  const copyOn = async (device: Device): Promise<Rows> => {
+  const copyOn = async (device: StoreHolder): Promise<Rows> => {
     await device.pull(annsDevice);
     const copy = await device.openChild(rows, logOf(ann)[0]!);
     await syncStores(ann, copy);
@@ -139,7 +142,7 @@ test("a search finds the right rows after a cut, a late key, a rollback and an e
 });
 
 test("a snapshot gives the indexes that the writes have kept, also for rows that look alike", async () => {
-  const device = await Device.found("ann");
+  const device = await StoreHolder.found("ann");
   const store = await device.createChild(rows, { windowMs: 60_000 });
   const values = [1, -2, "a", "", true, false, null, [], {}, "long".repeat(600), ["long".repeat(600)]];
   const drafts: Draft[] = [

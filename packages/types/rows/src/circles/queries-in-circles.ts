@@ -42,8 +42,8 @@ export function dumpInCircles(
   dump: Query<v1.DumpRequest, v1.DumpReply>,
 ): Promise<v1.DumpReply> {
   return withTables(context, (tables) => {
-    if (request.like !== undefined)
-      throw new LatticeError("invalid-argument", "a node cannot compare sealed rows with lines: give ids");
+    if (request.where !== "")
+      throw new LatticeError("invalid-argument", "a dump of sealed rows takes no conditions: give ids");
     const table = tables.storedName(request.table);
     return dump(tables.contextFor(context), { ...request, table });
   });

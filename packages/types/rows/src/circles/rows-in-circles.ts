@@ -5,6 +5,7 @@ import { followAccess } from "./follow-access.ts";
 import { restoreInCircles, revertInCircles } from "./past-in-circles.ts";
 import { activityInCircles, countInCircles, dumpInCircles, trashInCircles } from "./queries-in-circles.ts";
 import { ownCircle, readForPeople } from "./read-for-people.ts";
+import { sealedValuesOf } from "./sealed-value.ts";
 import {
   changesInCircles,
   followInCircles,
@@ -32,6 +33,7 @@ export interface RowsInCircles {
   readonly ownCircle: typeof ownCircle;
   readonly restore: typeof restoreInCircles;
   readonly revert: typeof revertInCircles;
+  readonly sealedValuesOf: typeof sealedValuesOf;
 }
 
 export const rowsInCircles: RowsInCircles = {
@@ -53,4 +55,5 @@ export const rowsInCircles: RowsInCircles = {
   ownCircle,
   restore: restoreInCircles,
   revert: revertInCircles,
+  sealedValuesOf,
 };

@@ -4,12 +4,14 @@
  *   {"$sealed":"…"}   the circle's payload for the JSON of the value, in base64url
  */
 import { LatticeError, sizeText, utf8 } from "@lattice/model";
-import type { Circle, ValuePlace } from "@lattice/store/internal/circles";
+import type { Circle, SealedValue, ValuePlace } from "@lattice/store/internal/circles";
+import type { RowsOp } from "../gen/lattice/rows/v1/rows.ts";
 import { isCanonical } from "../json.ts";
 import { SEALED_VALUE_BYTES_MAX } from "../limits.ts";
 import { isFile, REMOVED } from "../state/content.ts";
 import { byteCount, decodeUtf8, fitsInBytes } from "../utf8.ts";
 import { fromBase64url, toBase64url } from "./base64url.ts";
+import { parseStoredCircleTable } from "./stored-name.ts";
 
 /** The content of a field, with the device that has written it. */
 export interface WrittenValue {
@@ -50,6 +52,16 @@ export function needsMissingKey(circle: Circle, { content, author }: WrittenValu
 export function needsMissingNote(circle: Circle, { content, author }: WrittenValue): boolean {
   const payload = looksSealed(content) ? payloadIn(content) : undefined;
   return payload !== undefined && circle.lacksNoteOf(payload) && circle.counts(author);
+}
+
+/** `apply` need not have checked the op, because it may be cut. */
+export function sealedValuesOf({ rows }: RowsOp): SealedValue[] {
+  return rows.flatMap(({ table, cells }) => {
+    const circleId = parseStoredCircleTable(table)?.circleId;
+    if (circleId === undefined) return [];
+    const payloads = cells.flatMap(({ value }) => (looksSealed(value) && payloadIn(value)) || []);
+    return payloads.map((sealed) => ({ circleId, sealed }));
+  });
 }
 
 export function looksSealed(content: string): boolean {

@@ -2,18 +2,20 @@
  * The method `Write` for a request that names circles. The ordinary method plans it on opened values, and the `submit` of
  * its context seals them. Later writes wait whenever this one does, so all keep their order.
  */
-import { LatticeError } from "@lattice/model";
+import { equalBytes, LatticeError } from "@lattice/model";
 import type { Circle } from "@lattice/store/internal/circles";
 import {
   Change_Kind,
   WriteReply,
   type Change,
+  type Reference,
   type RowWrite,
   type WriteRequest,
 } from "../gen/lattice/rows/v1/rows.ts";
 import { parseObject } from "../json.ts";
 import { SEALED_VALUE_BYTES_MAX, UNDO_BYTES_MAX } from "../limits.ts";
 import { checkRowId } from "../names.ts";
+import { labelOf, splitName } from "../rules.ts";
 import { SEEN_FIELD } from "../state/keys.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { fitsInBytes } from "../utf8.ts";
@@ -41,7 +43,10 @@ export async function writeInCircles(
     for (const circle of circlesIn(stored, tables))
       while (!circle.isInside()) await holdingWrites(context, circle.whenReady()!);
 
-    const changes = stored.filter((change) => admitsChange(context, change, tables.find(change.table)));
+    const changes = stored.filter(
+      (change) =>
+        admitsMove(context, change, tables) && admitsChange(context, change, tables.find(change.table)),
+    );
     return withOpenNames(await write(sealingContext(context, tables), { changes, relations }), tables);
   } catch (error) {
     throw tables.reworded(error);
@@ -92,8 +97,6 @@ function circlesIn(rows: readonly { readonly table: string }[], tables: OpenTabl
 
 /** Throws if a circle cannot take the change. Returns false if it must be skipped. */
 function admitsChange({ read }: Context, change: Change, table: OpenTable | undefined): boolean {
-  if (change.movedFrom !== undefined)
-    throw new LatticeError("invalid-argument", "a write that names a circle cannot move a row");
   if (table === undefined) return true;
   checkRowId(change.id);
   checkContents(change, table);
@@ -107,6 +110,32 @@ function admitsChange({ read }: Context, change: Change, table: OpenTable | unde
   const row = new StoredRow(read, change);
   if ((row.exists || kind === Change_Kind.RESTORE) && isLocked(table.circle, row)) throw lockedError(row);
   return true;
+}
+
+/**
+ * A move seals all values again, as those of this device. So under the rule `author`, only an upsert may adopt another
+ * person's edit. Returns false for a deleted row with one, which stays behind.
+ */
+function admitsMove({ read, author }: Context, change: Change, tables: OpenTables): boolean {
+  const { kind, table, movedFrom } = change;
+  if (movedFrom === undefined || movedFrom.table === table) return true;
+  const circle = tables.find(table)?.circle;
+  const sourceCircle = tables.find(movedFrom.table)?.circle;
+  if (circle === undefined || sourceCircle === undefined || !equalBytes(circle.id, sourceCircle.id))
+    throw new LatticeError("invalid-argument", "a write that names a circle can move a row only within it");
+  if (kind === Change_Kind.UPSERT || splitName(table).rule !== "author") return true;
+
+  checkRowId(movedFrom.id);
+  const me = circle.personOf(author);
+  const { fields } = new StoredRow(read, movedFrom);
+  const isOwn = fields
+    .values()
+    .every(({ register }) => equalBytes(circle.personOf(register.shown.author), me));
+  if (isOwn || kind === Change_Kind.DELETE) return isOwn;
+  throw new LatticeError(
+    "conflict",
+    `another person has edited ${labelOf(movedFrom)}, which would then show as yours: check it, and force the move`,
+  );
 }
 
 function checkContents({ files, sets, fields, defaults = "" }: Change, { name }: OpenTable): void {
@@ -135,6 +164,12 @@ function withOpenNames(reply: WriteReply, tables: OpenTables): WriteReply {
 }
 
 function renamed(change: Change, nameOf: (table: string) => string): Change {
-  const references = change.references.map(({ table, id }) => ({ table: nameOf(table), id }));
-  return { ...change, table: nameOf(change.table), references };
+  const { table, references, movedFrom } = change;
+  const renamedRow = (row: Reference): Reference => ({ table: nameOf(row.table), id: row.id });
+  return {
+    ...change,
+    table: nameOf(table),
+    references: references.map(renamedRow),
+    ...(movedFrom && { movedFrom: renamedRow(movedFrom) }),
+  };
 }

@@ -7,7 +7,7 @@
  * That form has no files, only the shown version of a field in conflict, and rich texts without their formatting. The
  * reply counts these, so that the export can say what it lacks.
  *
- * An import asks only for the rows that its file may refer to: by `ids`, or by `like` for lines without ids.
+ * An import asks only for the rows that its file may refer to: by `ids`, or by their values, with `where`.
  */
 import { LatticeError } from "@lattice/model";
 import type { QueryContext, StateReader } from "@lattice/store";
@@ -26,7 +26,6 @@ import { loadEditing } from "../text/load-editing.ts";
 import { byteCount } from "../utf8.ts";
 import { decodeCursor, encodeCursor } from "./cursor.ts";
 import { assertTable } from "./known-names.ts";
-import { LikenessScan } from "./likeness-scan.ts";
 import { shownTextsOf } from "./plain-row.ts";
 import { versionOf } from "./row-version.ts";
 import type { Form } from "./table-editor.ts";
@@ -44,27 +43,17 @@ interface PlainText {
 /** `next` is empty in the last page. That page may have no rows, because a full page always gets a cursor. */
 export async function dump(
   context: QueryContext<RowsOp>,
-  { table, cursor, ids, like, versions = false }: DumpRequest,
+  { table, cursor, ids, where, versions = false }: DumpRequest,
 ): Promise<DumpReply> {
   const { read } = context;
   assertTable(read, table);
-  if (like !== undefined && ids.length > 0)
-    throw new LatticeError("invalid-argument", "give either ids or like, not both");
-  const where = ids.length === 0 ? "" : JSON.stringify({ id: { in: ids } });
-  // The node must parse `like` again for each page, so only its size ends such a page.
-  const selection = selectionOf({ table, where, limit: like === undefined ? BATCH_ROW_COUNT_MAX : 0 });
+  if (where !== "" && ids.length > 0)
+    throw new LatticeError("invalid-argument", "give either ids or where, not both");
+  const conditions = ids.length === 0 ? where : JSON.stringify({ id: { in: ids } });
+  const selection = selectionOf({ table, where: conditions, limit: BATCH_ROW_COUNT_MAX });
   const after = cursor.length === 0 ? undefined : decodeCursor(read, selection, cursor);
   const hidden = await hiddenIds(context, { table });
-  if (like === undefined)
-    return await pageOf(read, selectRows(context, { ...selection, after, hidden }), { selection, versions });
-
-  const scan = new LikenessScan(context, { table, hidden }, like);
-  const page = await pageOf(read, scan.rowsAfter(after?.("id") as string | undefined), {
-    selection,
-    versions,
-  });
-  const { lastNumber, deletedIds } = scan;
-  return { ...page, lastNumber, ...(deletedIds.length > 0 && { deleted: { ids: deletedIds } }) };
+  return await pageOf(read, selectRows(context, { ...selection, after, hidden }), { selection, versions });
 }
 
 async function pageOf(
@@ -73,13 +62,14 @@ async function pageOf(
   { selection, versions }: { selection: Selection; versions: boolean },
 ): Promise<DumpReply> {
   const reply: DumpReply = { rows: [], next: NO_BYTES, fileCount: 0, conflictCount: 0, textCount: 0 };
+  const hasForms = formChecker(read, selection.table);
   let bytes = 0;
   for await (const row of rows) {
     const { fields, files, conflicts } = rowMessage(read, row).message;
     // The version comes before the wait, so that it is never newer than the row's texts.
     const version = versions ? versionOf(read, row) : undefined;
     const texts = await textsOf(read, row);
-    const json = rowJson(read, row, { values: JSON.parse(fields) as JsonObject, texts, version });
+    const json = rowJson(row, hasForms, { values: JSON.parse(fields) as JsonObject, texts, version });
     reply.rows.push(json);
     reply.fileCount += files.length;
     reply.conflictCount += conflicts.length;
@@ -109,9 +99,21 @@ async function textsOf(read: StateReader, row: StoredRow): Promise<PlainText[]> 
   );
 }
 
+/** Says whether a field is a set or a rich text in any row. Asking the catalog for each cell would take longer than the rest. */
+function formChecker(read: StateReader, table: string): (field: string) => boolean {
+  const answers = new Map<string, boolean>();
+  return (field) => {
+    if (!answers.has(field)) {
+      const kinds = kindsOf(read, table, field);
+      answers.set(field, kinds.has("set") || kinds.has("text"));
+    }
+    return answers.get(field)!;
+  };
+}
+
 function rowJson(
-  read: StateReader,
   row: StoredRow,
+  hasForms: (field: string) => boolean,
   {
     values,
     texts,
@@ -122,10 +124,9 @@ function rowJson(
   // needs it too, if the field is a set or a rich text in any row. `values` has each set as an array.
   const forms = new Map<string, Form>();
   for (const { field, hasBlocks } of texts) forms.set(field, hasBlocks ? "blocks" : "text");
-  for (const field of Object.keys(values)) {
-    const kinds = kindsOf(read, row.table, field);
-    if (kinds.has("set") || kinds.has("text")) forms.set(field, row.sets.has(field) ? "set" : "value");
-  }
+  for (const field of Object.keys(values))
+    if (row.sets.has(field)) forms.set(field, "set");
+    else if (hasForms(field)) forms.set(field, "value");
 
   return JSON.stringify({
     id: row.id,

@@ -1,17 +1,25 @@
 /**
  * Checks and parses a query of the command or of another program that knows no schema. Core; no I/O.
  *
- * A node does not know which fields are times. But a bound with a time of day shows that the caller means one, so that
- * bound compares instants, as in an app.
+ * A node does not know which fields are times, but the values show it. An operand with a time of day compares instants,
+ * as in an app. An order sorts each time by its instant, and all other values as they are.
  */
 import type { StateReader } from "@lattice/store";
 import type { Query } from "../gen/lattice/rows/v1/rows.ts";
 import { instantField, instantOf, isTime } from "../instants.ts";
-import { alternativesIn, requiredConditions, type Condition, type Operators, type Where } from "../query.ts";
-import { BUILT_IN_FIELDS, selectionOf, type Selection } from "../select/selection.ts";
+import {
+  alternativesIn,
+  requiredConditions,
+  type Condition,
+  type Json,
+  type Operators,
+  type Where,
+} from "../query.ts";
+import { BUILT_IN_FIELDS, orderedField, selectionOf, type Selection } from "../select/selection.ts";
+import { kindsOf } from "../state/catalog.ts";
 import { assertSelectable } from "./known-names.ts";
 
-const RANGE_OPERATORS: readonly string[] = ["gt", "gte", "lt", "lte"];
+const TEXT_OPERATORS: readonly string[] = ["contains", "search", "words"];
 
 export function selectionForPeople(
   read: StateReader,
@@ -19,7 +27,12 @@ export function selectionForPeople(
 ): Selection {
   const selection = selectionOf(query);
   assertSelectable(read, selection);
-  return { ...selection, where: convertedWhere(selection.where) };
+  const orderBy = selection.orderBy.map((term) => {
+    const field = orderedField(term);
+    const mayHaveTimes = !BUILT_IN_FIELDS.includes(field) && kindsOf(read, query.table, field).has("string");
+    return mayHaveTimes ? term.replace(field, () => instantField(field)) : term;
+  });
+  return { ...selection, where: convertedWhere(selection.where), orderBy };
 }
 
 function convertedWhere(where: Where): Where {
@@ -28,14 +41,16 @@ function convertedWhere(where: Where): Where {
   return { ...Object.fromEntries(conditions), ...(alternatives && { $or: alternatives as Condition }) };
 }
 
-/** The bounds that are times move to the instant field, and all other operators stay. */
+/** The operators that compare with a time move to the instant field, and all others stay. */
 function convertedCondition([field, condition]: [string, Condition]): [string, Condition][] {
-  if (typeof condition !== "object" || condition === null || BUILT_IN_FIELDS.includes(field))
-    return [[field, condition]];
+  if (BUILT_IN_FIELDS.includes(field)) return [[field, condition]];
+  if (isTime(condition)) return [[instantField(field), instantOf(condition)]];
+  if (typeof condition !== "object" || condition === null) return [[field, condition]];
   const ofText: Record<string, unknown> = {};
-  const ofInstant: Record<string, string> = {};
-  for (const [operator, operand] of Object.entries(condition)) {
-    if (RANGE_OPERATORS.includes(operator) && isTime(operand)) ofInstant[operator] = instantOf(operand);
+  const ofInstant: Record<string, Json> = {};
+  for (const [operator, operand] of Object.entries(condition as Record<string, Json>)) {
+    const comparesTime = !TEXT_OPERATORS.includes(operator) && [operand].flat(1).some(isTime);
+    if (comparesTime) ofInstant[operator] = instantOf(operand);
     else ofText[operator] = operand;
   }
   const both = Object.entries<Operators>({ [field]: ofText, [instantField(field)]: ofInstant });

@@ -1,11 +1,6 @@
-/**
- * One *step* of the stream `Changes`: it takes its caller from one cursor to the next, in one or more events.
- *
- * A step may take long, because it pauses and waits for its caller. So it fixes its *end* at its start: the clocks of
- * the writes that the state has then. The next cursor stays within that end, and later writes are left to the next
- * step. A step therefore finishes however much is written meanwhile.
- */
-import { equalBytes } from "@lattice/model";
+/** One step of the stream `Changes`: it finds the rows between two cursors, and packs them into events. */
+import { coversAll, coversAny, raiseClock, type Clocks } from "@lattice/store/internal/clocks";
+import type { FeedCursor, Step, StepSpan } from "@lattice/store/internal/feed";
 import type { Context } from "../follow/change-tracker.ts";
 import { ChangesEvent } from "../gen/lattice/rows/v1/rows.ts";
 import { ENTRY_WEIGHT, EVENT_ROW_COUNT_MAX, ID_BYTES_MAX, REPLY_BYTES_MAX } from "../limits.ts";
@@ -13,32 +8,24 @@ import { Turn } from "../select/turn.ts";
 import type { RowReader } from "../state/lens.ts";
 import { rowMessage } from "../state/row-message.ts";
 import { StoredRow } from "../state/stored-row.ts";
-import { coversAll, coversAny, raiseClock, type Clocks } from "./clocks.ts";
-import { DIGEST_BYTES, encodeFeedCursor, type FeedCursor } from "./feed-cursor.ts";
 import { batchesOf, birthsOf, lastWritesOf, type AnyRow } from "./row-clocks.ts";
 
-export interface StepPlan {
+interface StepPlan extends StepSpan {
   readonly table: string;
-  readonly since: FeedCursor;
-  readonly end: FeedCursor;
   /** The ids that deleted parents hide at the end. */
   readonly hidden: ReadonlySet<string>;
   /** The only rows that may have changed. Absent if that is unknown. */
   readonly ids?: Iterable<string>;
-  readonly isReset: boolean;
   /** The step only finds the next cursor, and sends no rows. */
   readonly isSilent?: boolean;
 }
 
-/** No past has this digest, so resuming with it is a reset. */
-const NO_DIGEST = new Uint8Array(DIGEST_BYTES);
-
-export class FeedStep {
+export class FeedStep implements Step<ChangesEvent> {
   readonly #context: Context;
   readonly #plan: StepPlan;
   readonly #clocks: Map<string, bigint>;
   readonly #turn = new Turn();
-  #event: ChangesEvent;
+  #event = ChangesEvent.create();
   #bytes = 0;
 
   constructor(context: Context, plan: StepPlan) {
@@ -46,10 +33,9 @@ export class FeedStep {
     this.#plan = plan;
     // After a reset, the old clocks may name writes that are gone.
     this.#clocks = new Map(plan.isReset ? [] : plan.since.clocks);
-    this.#event = ChangesEvent.create({ isReset: plan.isReset });
   }
 
-  /** The cursor after all events. */
+  /** It lists only the writers of the table. */
   get cursor(): FeedCursor {
     const { since, end, isReset } = this.#plan;
     // A write to another table leaves the cursor as it is.
@@ -60,19 +46,14 @@ export class FeedStep {
     return { ...end, clocks: this.#clocks, tips: new Map(tips) };
   }
 
-  /** Yields at least one event, unless it is aborted. */
-  async *events(signal: AbortSignal): AsyncIterable<ChangesEvent> {
+  async *pages(signal: AbortSignal): AsyncIterable<ChangesEvent> {
     const { read, pause } = this.#context;
-    const { table, since, end, isReset } = this.#plan;
-    // A caller that stops after an early event repeats the step. If the digest changes in this step, it may be the old
-    // one again by then, although the caller has cleared its rows. So only a reset is safe then.
-    const keepsDigest = !isReset && equalBytes(since.digest, end.digest);
-    const earlyCursor = encodeFeedCursor(table, keepsDigest ? since : { ...since, digest: NO_DIGEST });
+    const { table } = this.#plan;
 
     for (const ids of this.#batchesOfIds()) {
       for (const id of ids) {
         if (this.#isFull) {
-          yield { ...this.#event, more: true, resume: earlyCursor };
+          yield { ...this.#event, more: true };
           this.#event = ChangesEvent.create();
           this.#bytes = 0;
           // A rebuild may have begun while the caller was busy.
@@ -86,7 +67,7 @@ export class FeedStep {
       if (this.#turn.isOverAfter(0)) await pause?.();
       if (signal.aborted) return;
     }
-    yield { ...this.#event, resume: encodeFeedCursor(table, this.cursor) };
+    yield this.#event;
   }
 
   get #isFull(): boolean {

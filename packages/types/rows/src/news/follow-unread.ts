@@ -7,6 +7,14 @@
  * the app's schema comes with the values in doubt, as in `FollowTotals`.
  */
 import { equalBytes } from "@lattice/model";
+import {
+  coversAny,
+  decodeClocks,
+  deviceOf,
+  encodeClocks,
+  joinClocks,
+  type Clocks,
+} from "@lattice/store/internal/clocks";
 import type { Context } from "../follow/change-tracker.ts";
 import { followTable, type Summary } from "../follow/follow-table.ts";
 import { UnreadEvent, UnreadRow, type UnreadRequest } from "../gen/lattice/rows/v1/rows.ts";
@@ -17,7 +25,6 @@ import { Turn } from "../select/turn.ts";
 import type { RowReader } from "../state/lens.ts";
 import { passesLens, StoredRow } from "../state/stored-row.ts";
 import { fieldChecksOf, type FieldCheck } from "../totals/field-check.ts";
-import { coversAny, decodeClocks, deviceOf, encodeClocks, joinClocks, type Clocks } from "./clocks.ts";
 import { groupOf } from "./group.ts";
 import { batchesOf, birthsOf, type AnyRow } from "./row-clocks.ts";
 import { Stays } from "./stays.ts";

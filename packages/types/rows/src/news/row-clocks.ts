@@ -2,12 +2,12 @@
 import { readHeads } from "@lattice/kvstore/internal";
 import { utf8 } from "@lattice/model";
 import type { StateRange, StateReader } from "@lattice/store";
+import { clocksOf, type Clocks } from "@lattice/store/internal/clocks";
 import { TIP_COUNT_MAX } from "../limits.ts";
 import { readCells } from "../state/cells.ts";
 import { BIRTH, cellKey, EXISTENCE, rangeUnder } from "../state/keys.ts";
 import { scanBatch, type Batch, type ScannedRow } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
-import { clocksOf, type Clocks } from "./clocks.ts";
 
 /** A row of a scan is decoded only as far as needed. */
 export type AnyRow = ScannedRow | StoredRow;

@@ -7,13 +7,13 @@
 import { readHeads } from "@lattice/kvstore/internal";
 import { bytesKey, ID_BYTES, readU64be, utf8, type IntentionId } from "@lattice/model";
 import type { QueryContext } from "@lattice/store";
+import { clocksOf, encodeClocks, type Clocks } from "@lattice/store/internal/clocks";
 import type { CellWrite, GroupMark, RowsOp, UnreadRow } from "../gen/lattice/rows/v1/rows.ts";
 import { STAY_COUNT_MAX } from "../limits.ts";
 import { readCells } from "../state/cells.ts";
 import { isValue, valueOf } from "../state/content.ts";
 import { cellKey, cellName, NO_ELEMENT } from "../state/keys.ts";
 import { StoredRow } from "../state/stored-row.ts";
-import { clocksOf, encodeClocks, type Clocks } from "./clocks.ts";
 import { groupOf } from "./group.ts";
 import type { AnyRow } from "./row-clocks.ts";
 

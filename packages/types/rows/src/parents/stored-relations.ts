@@ -88,6 +88,14 @@ function relationsThatHide(context: Context, subject: Subject): readonly Relatio
   return subject.table === "" || relations.some(({ table }) => table === subject.table) ? relations : [];
 }
 
+/** Returns the relations for a write of these rows. A request that names none gets the stored ones. */
+export function namedOrStored(context: Context, named: Relation[], rows: readonly RowName[]): Relation[] {
+  if (named.length > 0) return named;
+  // One table of each circle is enough to find the relations of that circle.
+  const tableByOwner = new Map(rows.map(({ table }) => [isCircleTable(table) && table.split(":")[0], table]));
+  return [...tableByOwner.values()].flatMap((table) => relationsFor(context, { table }));
+}
+
 /** Returns all relations of the team's tables, or of the circle that has the subject's table. */
 export function relationsFor(context: Context, subject: Subject): readonly Relation[] {
   const relations = storedRelations(context.read, subject);

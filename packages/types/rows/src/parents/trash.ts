@@ -10,6 +10,7 @@ import type { QueryContext, StateRange, StateReader } from "@lattice/store";
 import type * as v1 from "../gen/lattice/rows/v1/rows.ts";
 import { BATCH_ROW_COUNT_MAX, PAGE_COUNT_DEFAULT, REPLY_BYTES_MAX } from "../limits.ts";
 import { checkStoredName } from "../names.ts";
+import { compareValues } from "../query.ts";
 import { Turn } from "../select/turn.ts";
 import { REMOVED } from "../state/content.ts";
 import { rangeUnder, SEEN_FIELD } from "../state/keys.ts";
@@ -22,7 +23,7 @@ import { withHidden } from "./hidden.ts";
 import type { Hidden } from "./hidden-rows.ts";
 
 /**
- * `Trash` has no further pages, so its reply may be larger than others. These 3 MiB stay below gRPC's limit of 4 MiB.
+ * An app shows the trash without further pages, so the reply may be larger than others. These 3 MiB stay below gRPC's limit of 4 MiB.
  */
 const TRASH_BYTES_MAX = 3 * REPLY_BYTES_MAX;
 
@@ -38,13 +39,14 @@ interface Deleted {
  */
 export async function trash(
   context: QueryContext<v1.RowsOp>,
-  { table, limit }: v1.TrashRequest,
+  request: v1.TrashRequest,
 ): Promise<v1.TrashReply> {
+  const { table, limit, after } = request;
   checkStoredName(table);
   const { read } = context;
   // A `Turn` adds up the work, and says when to pause so that the node can answer others.
   const turn = new Turn();
-  const restorable: Deleted[] = [];
+  const listed: Deleted[] = [];
   const latestDeletionByDevice = new Map<string, Head>();
 
   let range: StateRange | undefined = rangeUnder(table);
@@ -55,7 +57,8 @@ export async function trash(
       const isDeleted = !row.exists && row.whole.existence !== undefined;
       if (!isDeleted) continue;
       // The last write to a deleted row is its deletion.
-      if (hasValues(row.whole)) restorable.push({ id: row.id, timeMs: row.whole.updatedMs });
+      if (after === undefined ? hasValues(row.whole) : row.id > after)
+        listed.push({ id: row.id, timeMs: row.whole.updatedMs });
       // Several devices can delete a row concurrently, and each of those deletions is a head of its existence.
       for (const deletion of existenceHeads(read, row.whole)) keepLatest(latestDeletionByDevice, deletion);
     }
@@ -63,8 +66,8 @@ export async function trash(
     if (turn.isOverAfter(batch.cost)) await context.pause?.();
   }
 
-  const latestFirst = restorable.sort((a, b) => b.timeMs - a.timeMs);
-  const rows = deletedRows(read, { table, limit: limit || PAGE_COUNT_DEFAULT }, latestFirst);
+  listed.sort((a, b) => (after === undefined ? b.timeMs - a.timeMs : compareValues(a.id, b.id)));
+  const rows = deletedRows(read, { ...request, limit: limit || PAGE_COUNT_DEFAULT }, listed);
   // Only the log has the sequence number of a deletion. So one that a checkpoint covers is left out, and the app does
   // not wait for it. That is a known limit; see docs/internals/rows.md.
   const ops = [...latestDeletionByDevice.values()].flatMap(({ id }) => context.op(id) ?? []);
@@ -81,7 +84,7 @@ function keepLatest(latestByDevice: Map<string, Head>, write: Head): void {
 /** Reads the rows again, as many as fit into the reply. The `author` of each is the device that has deleted it. */
 function deletedRows(
   read: StateReader,
-  { table, limit }: v1.TrashRequest,
+  { table, limit, after }: v1.TrashRequest,
   found: readonly Deleted[],
 ): v1.DeletedRow[] {
   const rows: v1.DeletedRow[] = [];
@@ -90,10 +93,10 @@ function deletedRows(
     if (rows.length === limit) break;
     const stored = new StoredRow(read, { table, id });
     // The row may have been restored or erased during a pause of the scan, or a lens may hide it.
-    if (stored.exists || !hasValues(stored)) continue;
+    if (stored.exists || !(after === undefined ? hasValues(stored) : stored.existence)) continue;
     const row = rowMessage(read, stored);
     bytes += row.bytes;
-    if (bytes > TRASH_BYTES_MAX) break;
+    if (bytes > TRASH_BYTES_MAX && rows.length > 0) break;
     rows.push({ row: row.message, author: stored.existence!.shown.author });
   }
   return rows;

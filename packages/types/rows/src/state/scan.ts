@@ -97,6 +97,9 @@ export function valuesOf(
   field: string,
   unitCountMax: number,
 ): (Json | undefined)[] {
+  const timeField = fieldOfInstant(field);
+  // The start of a longer text could look like another time, so the texts come whole.
+  if (timeField !== undefined) return valuesOf(rows, timeField, Infinity).map(instantOf);
   if (field === "id" || field[0] === "$") return rows.map((row) => row.value(field));
   const asked = { field, name: utf8(cellName({ field })), unitCountMax };
   const joined = new JoinedTexts();

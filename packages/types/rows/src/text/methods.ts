@@ -28,7 +28,7 @@ import type {
 } from "../gen/lattice/rows/v1/rows.ts";
 import { TEXT_COUNT_MAX } from "../limits.ts";
 import { checkFieldName } from "../names.ts";
-import { hiddenError } from "../parents/stored-relations.ts";
+import { hiddenError, namedOrStored } from "../parents/stored-relations.ts";
 import { rowKey, type RowName } from "../state/keys.ts";
 import { DraftTree } from "../write/draft-tree.ts";
 import { RowDraft } from "../write/row-draft.ts";
@@ -55,7 +55,8 @@ export async function pushText(context: Context, request: PushTextRequest): Prom
   const { read, author, role } = context;
   const draft = checkedDraft(read, request);
   draft.assertExists();
-  const parent = new DraftTree(context, request.relations).hidingParentOf(draft);
+  const relations = namedOrStored(context, request.relations ?? [], [request]);
+  const parent = new DraftTree(context, relations).hidingParentOf(draft);
   if (parent !== undefined) throw hiddenError(request, parent);
   const fields = textFieldsOf(read, draft.stored);
   // `textFieldsOf` lists at most that many, so `===` also catches a row that has more.

@@ -1,5 +1,6 @@
 /**
- * `FollowTotals` with `is_count`: counts the rows whose values the caller certainly accepts, and sends it the others.
+ * `FollowTotals` with `is_count`: counts the matching rows, and sends the values that the caller may not accept. The
+ * caller subtracts the rows that fail.
  *
  * It takes the cheapest proof for each field:
  *
@@ -10,7 +11,6 @@
 import type { StateReader } from "@lattice/store";
 import type { Context } from "../follow/change-tracker.ts";
 import type { TotalsEvent } from "../gen/lattice/rows/v1/rows.ts";
-import type { Json } from "../query.ts";
 import { isExact } from "../select/column.ts";
 import type { Match } from "../select/indexed-search.ts";
 import { Search } from "../select/search.ts";
@@ -20,6 +20,7 @@ import { kindsOf, rowCount } from "../state/catalog.ts";
 import type { RowReader } from "../state/lens.ts";
 import type { FieldCheck } from "./field-check.ts";
 import { TotalsPacker } from "./totals-packer.ts";
+import { UncheckedValues } from "./unchecked-values.ts";
 
 /** A field that the catalog does not prove. */
 interface Doubt {
@@ -45,18 +46,19 @@ export async function* countAccepted(
   if (doubts.length === 0 && !isSealed) {
     count = await countRows(context, selection);
   } else {
+    const unchecked = new UncheckedValues();
     const fields = doubts.map(({ check }) => check.field);
     for (const match of new Search(context, selection).matches(isSealed ? undefined : fields)) {
-      if (signal.aborted) return;
       if (match === undefined) {
         await context.pause?.();
+        if (signal.aborted) return;
         continue;
       }
-      const entry = uncheckedEntryOf(match, doubts);
-      if (entry === undefined) count += 1;
-      const full = entry === undefined ? undefined : packer.add(entry);
-      if (full) yield full;
+      count += 1;
+      for (const doubt of doubts) noteIfUnchecked(match, doubt, unchecked);
+      if (unchecked.isFull) yield* packed(unchecked, packer);
     }
+    yield* packed(unchecked, packer);
   }
   const full = packer.add({ key: "null", count, sum: 0 });
   if (full) yield full;
@@ -73,14 +75,17 @@ function doubtOf(read: StateReader, table: string, check: FieldCheck): Doubt | u
   return { check, acceptsNullKey: acceptsMissing && !doubtful.includes("null") };
 }
 
-/** Undefined if the row is accepted. */
-function uncheckedEntryOf({ keyOf, read }: Match, doubts: readonly Doubt[]): string | undefined {
-  let values: Record<string, Json | undefined> | undefined;
-  for (const { check, acceptsNullKey } of doubts) {
-    const key = keyOf?.(check.field);
-    if (key !== undefined && (key === null ? acceptsNullKey : check.acceptsKey(key))) continue;
-    const value = key !== undefined && key !== null && isExact(key) ? key : read(check.field);
-    if (!check.accepts(value)) (values ??= {})[check.field] = value;
-  }
-  return values && JSON.stringify([read("id"), values, Object.keys(values)]);
+function noteIfUnchecked(
+  { keyOf, read }: Match,
+  { check, acceptsNullKey }: Doubt,
+  unchecked: UncheckedValues,
+): void {
+  const key = keyOf?.(check.field);
+  if (key !== undefined && (key === null ? acceptsNullKey : check.acceptsKey(key))) return;
+  const value = key !== undefined && key !== null && isExact(key) ? key : read(check.field);
+  if (!check.accepts(value)) unchecked.add(read("id") as string, check.field, value);
+}
+
+function packed(unchecked: UncheckedValues, packer: TotalsPacker): TotalsEvent[] {
+  return unchecked.take().flatMap((entry) => packer.add(entry) ?? []);
 }

@@ -15,12 +15,13 @@ import { isCircleTable } from "../names.ts";
 import { RELATIONS_TABLE } from "../parents/relation-rows.ts";
 import { shownName, splitName } from "../rules.ts";
 import { isFile, REMOVED } from "../state/content.ts";
-import { rangeUnder, recordKey, rowKey, rowNameOf, type RowName } from "../state/keys.ts";
+import { rangeUnder, recordKey, rowKey, rowNameOf, SEEN_FIELD, type RowName } from "../state/keys.ts";
 import { scanBatch } from "../state/scan.ts";
 import { StoredRow, versionsOf } from "../state/stored-row.ts";
 import { documentName, hasTexts, textFieldsOf } from "../text/document-name.ts";
 import { loadEditing, type Editing } from "../text/load-editing.ts";
 import { decodeUtf8 } from "../utf8.ts";
+import { LeftHidden } from "./left-hidden.ts";
 import type { Outcome, PastSealer } from "./past-sealer.ts";
 import { RowDraft } from "./row-draft.ts";
 import { assertAllowed, opOf, rowBytes, type Context } from "./submit.ts";
@@ -56,6 +57,10 @@ export async function* restoreRows(
 ): AsyncIterable<RestoredItem[]> {
   const editing = hasTexts(context.read) || hasTexts(given.past) ? await loadEditing() : undefined;
   const task = { ...given, context, editing, sealer };
+  const leftHidden = new LeftHidden(context, task.past, (name) => hasPrefix(name, task.prefix));
+  // Without a prefix, the restore covers every parent.
+  const plan = (name: RowName): Plan =>
+    task.prefix.length === 0 ? planRestore(name, task) : leftHidden.checked(planRestore(name, task));
 
   let range: StateRange | undefined = {};
   while (range !== undefined) {
@@ -63,7 +68,7 @@ export async function* restoreRows(
     let remaining = names.filter((name) => hasPrefix(name, task.prefix));
     do {
       const some = remaining.slice(0, BATCH_ROW_COUNT_MAX);
-      const { items, doneCount } = await restoreSome(some, task, (name) => planRestore(name, task));
+      const { items, doneCount } = await restoreSome(some, task, plan);
       remaining = remaining.slice(doneCount);
       yield items;
     } while (remaining.length > 0);
@@ -127,7 +132,7 @@ export function planRestore(name: RowName, task: Task): Plan {
     restoreExistence(draft, earlier);
     restoreFields(draft, earlier, task);
     restoreTexts(draft, earlier, task);
-  } else draft.delete();
+  } else restoreDeletion(draft, earlier);
 
   const write = draft.write();
   if (!earlier.exists && !draft.stored.exists) return { item: undefined, draft, write };
@@ -139,6 +144,13 @@ export function planRestore(name: RowName, task: Task): Plan {
 function actionOf(earlier: StoredRow, now: StoredRow): RestoredItem["action"] {
   if (!earlier.exists) return "deleted";
   return now.exists ? "changed" : "added";
+}
+
+/** The marks of the earlier deletion hide the rows below it again. */
+function restoreDeletion(draft: RowDraft, earlier: StoredRow): void {
+  if (!draft.exists) return;
+  draft.delete();
+  for (const mark of earlier.sets.get(SEEN_FIELD) ?? []) draft.add(SEEN_FIELD, mark);
 }
 
 /**

@@ -10,6 +10,7 @@ import { rowKey, type RowName } from "../state/keys.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { hasTexts } from "../text/document-name.ts";
 import { loadEditing } from "../text/load-editing.ts";
+import { LeftHidden } from "./left-hidden.ts";
 import type { PastSealer } from "./past-sealer.ts";
 import { findReferencedRows, type AddedRow } from "./referenced-rows.ts";
 import { restoreSome, type Plan, type Task } from "./restore-rows.ts";
@@ -40,8 +41,9 @@ export async function* revertRows(
   const task = { context, past: given.past, dryRun: given.dryRun, editing, sealer };
   const all = [...rows.values()].reverse();
   const referenced = yield* referencedAmong(rows, task);
+  const leftHidden = new LeftHidden(context, task.past, (name) => rows.has(rowKey(name)));
   const plan = (row: WrittenRow): Plan =>
-    planRevert(row.writes, { ...task, isReferenced: referenced.has(rowKey(row)) });
+    leftHidden.checked(planRevert(row.writes, { ...task, isReferenced: referenced.has(rowKey(row)) }));
   for (let at = 0; at < all.length;) {
     const some = all.slice(at, at + BATCH_ROW_COUNT_MAX);
     const { items, doneCount } = await restoreSome(some, task, plan);

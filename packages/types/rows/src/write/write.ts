@@ -10,45 +10,53 @@
  * `seen` lists the ids of writes that the caller knows. An edit with `seen` replaces only those versions of a field and
  * this device's own, so that the others stay as a conflict.
  *
- * `relations` name the fields that refer to a parent row. Deleting a parent does not write its child rows. Instead, it
- * puts *marks* into the parent's set `SEEN_FIELD`. Each mark covers one device's writes up to some point. Readers hide
- * a row below the parent if the marks cover its latest writes, or if the same write as the delete has changed it.
+ * `relations` name the fields that refer to a parent row. A request without any gets the stored ones. Deleting a parent
+ * does not write its child rows. Instead, it puts *marks* into the parent's set `SEEN_FIELD`. Each mark covers one
+ * device's writes up to some point. Readers hide a row below the parent if the marks cover its latest writes, or if the
+ * same write as the delete has changed it.
  */
-import { bytesKey, equalBytes, LatticeError, toHex } from "@lattice/model";
+import { bytesKey, equalBytes, LatticeError, retryableImport, toHex } from "@lattice/model";
 import {
   Change_Kind,
   type Change,
   type Reference,
   type Relation,
-  type SetChange,
   type WriteReply,
   type WriteRequest,
 } from "../gen/lattice/rows/v1/rows.ts";
-import { parseJson, parseObject } from "../json.ts";
-import { checkFieldName } from "../names.ts";
+import { parseObject } from "../json.ts";
+import { isCircleTable, notForCirclesError } from "../names.ts";
 import { graphOf } from "../parents/hidden.ts";
 import type { RowTip } from "../parents/row-graph.ts";
 import { marksFor, uncovered, writesOf } from "../parents/seen.ts";
-import { hiddenError } from "../parents/stored-relations.ts";
+import { hiddenError, namedOrStored } from "../parents/stored-relations.ts";
 import { shownName } from "../rules.ts";
-import { REMOVED } from "../state/content.ts";
 import { rowKey, SEEN_FIELD, type RowName } from "../state/keys.ts";
 import { StoredRow } from "../state/stored-row.ts";
-import { contentsOf, elementOf } from "./contents.ts";
+import { contentsOf } from "./contents.ts";
 import { digestOf, digestOfAll } from "./digests.ts";
 import { DraftTree } from "./draft-tree.ts";
+import { editFields } from "./edit-fields.ts";
 import { erasedError, isErased } from "./erased.ts";
-import { assertReplacesNothing, moveInto } from "./move-into.ts";
-import { RowDraft, type Scope } from "./row-draft.ts";
+import { RowDraft } from "./row-draft.ts";
 import { submitDrafts, type Context } from "./submit.ts";
 import { undoOf, writesOfOthers } from "./undo.ts";
 import { whenLinked } from "./when-linked.ts";
 
+const importMove = retryableImport(() => import("./move-between-tables.ts"));
+
 /** The request is partial because a caller in the same process may leave out a list. */
 export async function write(
   context: Context,
-  { changes = [], relations = [] }: Partial<WriteRequest>,
+  { changes = [], relations: named = [] }: Partial<WriteRequest>,
 ): Promise<WriteReply> {
+  // Only a request with a circle's open name has a lens, and is checked for whether this device is inside.
+  for (const { table } of changes.flatMap((change) => [change, change.movedFrom ?? change]))
+    if (isCircleTable(table) && !context.read.lensOf?.(table)) throw notForCirclesError();
+  if (changes.some(({ movedFrom }) => movedFrom))
+    return await (await importMove()).moveBetweenTables(context, { changes, relations: named });
+
+  const relations = namedOrStored(context, named, changes);
   let reply: WriteReply = { undo: [] };
   // The plan runs again if the node first has to fetch a file. The undo must be that of the last run, which is
   // submitted.
@@ -105,14 +113,10 @@ class Transaction {
     for (const change of changes) {
       const draft = this.#draft(change);
       if (this.#erased.has(draft)) continue;
-      if (change.movedFrom !== undefined) {
-        this.#move(draft, change, change.movedFrom);
-        continue;
-      }
       const editsFields = this.#changeExistence(draft, change);
       if (!editsFields) continue;
 
-      this.#editFields(draft, change);
+      editFields(draft, change, this.#context.author);
       for (const to of change.references) if (!this.#draft(to).exists) unresolved.push({ from: draft, to });
     }
 
@@ -175,19 +179,6 @@ class Transaction {
           `this node knows no change of kind ${String(change.kind)}: update it`,
         );
     }
-  }
-
-  /** The source gets no marks, so the rows below it stay. */
-  #move(target: RowDraft, change: Change, from: Reference): void {
-    const isUpsert = change.kind === Change_Kind.UPSERT;
-    if ((!isUpsert && change.kind !== Change_Kind.INSERT) || from.table === change.table)
-      throw new LatticeError(
-        "invalid-argument",
-        "only an insert or an upsert into another table moves a row",
-      );
-    moveInto(target, this.#draft(from));
-    this.#editFields(target, change);
-    if (!isUpsert) assertReplacesNothing(target);
   }
 
   #delete(draft: RowDraft, change: Change): void {
@@ -273,36 +264,6 @@ class Transaction {
     }
     return false;
   }
-
-  #editFields(draft: RowDraft, { kind, fields, files, unset, sets, seen, expected }: Change): void {
-    const contents = contentsOf({ values: parseObject(fields, "the fields"), files, unset });
-    const expectedContents =
-      expected &&
-      contentsOf({ values: parseObject(expected.fields, "the expected fields"), files: expected.files });
-    const { author } = this.#context;
-    const seenScope = seen && scopeOfSeen(seen.ids, author);
-    const isUndo = expected?.isUndo === true;
-
-    const setField = (field: string, content: string): void => {
-      if (expectedContents === undefined) return draft.set(field, content, seenScope);
-      // A field that `expected` leaves out must be absent. A set with elements hides the field, which then does not
-      // show the expected content either.
-      const expectedContent = expectedContents.get(field) ?? REMOVED;
-      const isAsExpected = draft.content(field) === expectedContent && draft.elements(field).size === 0;
-      if (!isAsExpected) return;
-      if (isUndo) return draft.replaceOwn(field, content, author);
-      // Concurrent versions with another content are the work of others, so they stay.
-      const expectedScope: Scope = (heads) => heads.filter((head) => head.content === expectedContent);
-      draft.set(field, content, seenScope ?? expectedScope);
-    };
-
-    // This order lets one change turn a value into a set, or a set into a value. Removals come first, because removing
-    // a field also empties its set. Values come last, because a conditional one is set only once the set is empty.
-    // `unset` may name a field twice. `contents` has the removals too, so the last loop skips them.
-    for (const field of new Set(unset)) setField(field, REMOVED);
-    for (const set of sets) editSet(draft, isUndo ? withoutElementsOfOthers(draft, set, author) : set, kind);
-    for (const [field, content] of contents) if (content !== REMOVED) setField(field, content);
-  }
 }
 
 function isConditional({ expected }: Change): boolean {
@@ -323,40 +284,4 @@ function insertWithDefaults(draft: RowDraft, { defaults = "" }: Change): void {
   if (defaults === "") return;
   for (const [field, content] of contentsOf({ values: parseObject(defaults, "the defaults") }))
     draft.set(field, content);
-}
-
-/** An undo must not remove such an element. Nor may it add one again, which would make it this device's to remove. */
-function withoutElementsOfOthers(draft: RowDraft, set: SetChange, author: Uint8Array): SetChange {
-  const { field } = set;
-  // The marks of a delete are not anybody's work.
-  if (field === SEEN_FIELD) return set;
-  const isOwn = (element: string): boolean =>
-    draft.authorsOfElement(field, element).every((each) => equalBytes(each, author));
-  return { field, add: set.add.filter(isOwn), remove: set.remove.filter(isOwn) };
-}
-
-function editSet(draft: RowDraft, { field, add, remove }: SetChange, kind: Change_Kind): void {
-  checkFieldName(field);
-  const checked = (json: string): string => elementOf(field, parseJson(json, `an element of "${field}"`));
-  for (const json of remove) draft.remove(field, checked(json));
-  for (const json of add) {
-    // An update writes even an element that the set has, so that it wins over a concurrent removal. The other kinds do
-    // not: an app may repeat an upsert at each start, which must not write each time.
-    if (kind === Change_Kind.UPDATE) draft.renew(field, checked(json));
-    else draft.add(field, checked(json));
-  }
-}
-
-/**
- * Chooses the concurrent writes of a field that the user has seen, and this device's own. Readers get writes with equal
- * contents as one version with one id, so seeing one of them is seeing all.
- */
-function scopeOfSeen(ids: readonly Uint8Array[], author: Uint8Array): Scope {
-  const seenIds = new Set(ids.map(bytesKey));
-  return (heads) => {
-    const seenContents = new Set(
-      heads.filter(({ head }) => seenIds.has(bytesKey(head.id))).map(({ content }) => content),
-    );
-    return heads.filter(({ head, content }) => seenContents.has(content) || equalBytes(head.author, author));
-  };
 }

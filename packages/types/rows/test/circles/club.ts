@@ -2,7 +2,7 @@
 import type { Store } from "@lattice/kernel";
 import { unlock } from "@lattice/kernel/internal";
 import { circleIdOf, type CircleAddress } from "@lattice/store/internal/circles";
-import { Device } from "../../../../../test/harness/stores/device.ts";
+import { StoreHolder } from "../../../../../test/harness/stores/store-holder.ts";
 import { logOf } from "../../../../../test/harness/stores/team.ts";
 import { openTableName, storedCircleTable } from "../../src/circles/index.ts";
 import { type CircleTable } from "../../src/circles/open-name.ts";
@@ -18,10 +18,10 @@ export function tableIn(address: CircleAddress, parts: Partial<CircleTable> = {}
 }
 
 export class Member {
-  readonly device: Device;
+  readonly device: StoreHolder;
   readonly store: Store<RowsClient>;
 
-  constructor(device: Device, store: Store<RowsClient>) {
+  constructor(device: StoreHolder, store: Store<RowsClient>) {
     this.device = device;
     this.store = store;
   }
@@ -87,7 +87,7 @@ export class Member {
 
 /** Ben and Cara are on the board. */
 export async function club(): Promise<Record<"ann" | "ben" | "cara" | "eve", Member>> {
-  const owner = await Device.found("ann", { isEncrypted: true });
+  const owner = await StoreHolder.found("ann", { isEncrypted: true });
   const devices = [await owner.admit("ben"), await owner.admit("cara"), await owner.admit("eve")];
   await owner.put("the first key", "is written");
   const ann = new Member(owner, await owner.createChild(rows, { windowMs: 60_000 }));

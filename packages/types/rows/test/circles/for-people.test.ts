@@ -2,7 +2,7 @@
 import { utf8 } from "@lattice/model";
 import { describe, expect, it } from "vitest";
 import { rows } from "../../src/index.ts";
-import { DELETE, INSERT } from "../replicas.ts";
+import { DELETE, INSERT, RESTORE } from "../replicas.ts";
 import { BOARD, club, firstOf, STORED_NOTES, syncAll, tableIn } from "./club.ts";
 
 const SECRET = { text: "a planted secret", rank: 1 };
@@ -35,6 +35,13 @@ describe("a circle's stored name", () => {
     for (const { methods } of [ann, eve]) {
       await expect(methods.delete({ table, id: "a" })).rejects.toThrow("you are not in the circle");
       await expect(methods.restore({ table, id: "gone" })).rejects.toThrow("you are not in the circle");
+      for (const change of [
+        { kind: DELETE, id: "a" },
+        { kind: RESTORE, id: "gone" },
+      ])
+        await expect(methods.write({ changes: [{ ...change, table }] })).rejects.toThrow(
+          "only an app can write",
+        );
     }
     await syncAll(ann, ben, eve);
     expect(await ben.read()).toEqual({ a: SECRET });

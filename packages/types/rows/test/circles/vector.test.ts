@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import type { Offered } from "@lattice/kernel";
 import { unlock } from "@lattice/kernel/internal";
 import { expect, it } from "vitest";
-import { Device } from "../../../../../test/harness/stores/device.ts";
+import { StoreHolder } from "../../../../../test/harness/stores/store-holder.ts";
 import { rows } from "../../src/index.ts";
 import { Member, tableIn } from "./club.ts";
 
@@ -28,7 +28,7 @@ function decoded(log: Log): Offered[] {
 
 it("opens the ids, notes and sealed rows of release 0.6", async () => {
   const [rootGenesis, ...notes] = decoded(vector.root);
-  const device = await new Device("cara", { isEncrypted: true }).open(rootGenesis);
+  const device = await new StoreHolder("cara", { isEncrypted: true }).open(rootGenesis);
   await device.root.ingest(notes);
   await unlock(device.root);
   const [genesis, ...writes] = decoded(vector.rows);
@@ -40,7 +40,7 @@ it("opens the ids, notes and sealed rows of release 0.6", async () => {
     "$CCqesUlSEOOuOYihgDaFqA:notes",
     "$obO6lKOwPkXH0y7wrIP8Jw:notes",
   ]);
-  const chat = tableIn({ people: [cara.key, new Device("ben").signer.publicKey] });
+  const chat = tableIn({ people: [cara.key, new StoreHolder("ben").signer.publicKey] });
   expect(await cara.read()).toEqual({ a: { text: "Grüße", rank: 1 } });
   expect(await cara.read({ table: chat })).toEqual({ a: { text: ["a", { b: null }] } });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Device } from "../../../../../test/harness/stores/device.ts";
+import { StoreHolder } from "../../../../../test/harness/stores/store-holder.ts";
 import { logOf } from "../../../../../test/harness/stores/team.ts";
 import { SEALED_VALUE_BYTES_MAX } from "../../src/limits.ts";
 import { rows } from "../../src/index.ts";
@@ -203,17 +203,30 @@ it("writes no plain value under the stored name, which only deletes and restores
 });
 
 it("says what a team needs for circles", async () => {
-  const changes = (device: Device) => {
-    const table = tableIn({ people: [device.signer.publicKey, new Device("ben").signer.publicKey] });
+  const changes = (device: StoreHolder) => {
+    const table = tableIn({ people: [device.signer.publicKey, new StoreHolder("ben").signer.publicKey] });
     return [changeOf({ kind: INSERT, table, fields: SECRET })];
   };
   for (const [isEncrypted, message] of [
     [false, "need an encrypted team"],
     [true, "an admin must open this store"],
   ] as const) {
-    const ann = await Device.foundAtLevel3("ann", { isEncrypted });
+    const ann = await StoreHolder.foundAtLevel3("ann", { isEncrypted });
     const store = await ann.createChild(rows);
     await expect(store.methods.write({ changes: changes(ann) })).rejects.toThrow(message);
     expect(logOf(store)).toHaveLength(1);
   }
+});
+
+it("moves no row out of its circle or into one", async () => {
+  const { ben } = await club();
+  await ben.write({ kind: INSERT, fields: { text: "secret" } }, { table: "tasks", kind: INSERT });
+  const moves = [
+    { table: "tasks", id: "b", movedFrom: { table: NOTES, id: "a" } },
+    { table: "tasks", id: "b", movedFrom: { table: STORED_NOTES, id: "a" } },
+    { id: "b", movedFrom: { table: "tasks", id: "a" } },
+  ];
+  for (const move of moves)
+    await expect(ben.write({ kind: INSERT, ...move })).rejects.toMatchObject({ code: "invalid-argument" });
+  expect(await ben.read()).toEqual({ a: { text: "secret" } });
 });

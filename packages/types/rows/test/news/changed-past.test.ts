@@ -3,7 +3,7 @@ import { redateWrites, type Store } from "@lattice/kernel";
 import { copiedSnapshot, switchStore, writeSnapshot } from "@lattice/kernel/internal/pruning";
 import { sha256 } from "@lattice/model";
 import { expect, it } from "vitest";
-import { Device } from "../../../../../test/harness/stores/device.ts";
+import { StoreHolder } from "../../../../../test/harness/stores/store-holder.ts";
 import { logOf } from "../../../../../test/harness/stores/team.ts";
 import { clocksOf, encodeClocks } from "../../src/client.ts";
 import { rows, type RowsClient } from "../../src/index.ts";
@@ -12,16 +12,16 @@ import { Bot } from "./bot.ts";
 
 /** One device's copy of a store with a window. */
 class Copy {
-  readonly device: Device;
+  readonly device: StoreHolder;
   store: Store<RowsClient>;
 
-  constructor(device: Device, store: Store<RowsClient>) {
+  constructor(device: StoreHolder, store: Store<RowsClient>) {
     this.device = device;
     this.store = store;
   }
 
   static async create(): Promise<Copy> {
-    const device = await Device.found("ann");
+    const device = await StoreHolder.found("ann");
     return new Copy(device, await device.createChild(rows, { windowMs: 60_000 }));
   }
 
@@ -32,7 +32,8 @@ class Copy {
   /** A copy of a new writer, or of this device's backup. */
   async copyFor(name: string): Promise<Copy> {
     const { device: own } = this;
-    const device = name === own.name ? await new Device(name, own).open(own.all()[0]) : await own.admit(name);
+    const device =
+      name === own.name ? await new StoreHolder(name, own).open(own.all()[0]) : await own.admit(name);
     await device.pull(own);
     await this.store.reconsider();
     const copy = new Copy(device, await device.openChild(rows, logOf(this.store)[0]!));

@@ -1,6 +1,6 @@
+import { decodeFeedCursor, encodeFeedCursor, storeTagOf } from "@lattice/store/internal/feed";
 import { expect, it } from "vitest";
 import { fromClockText, toClockText } from "../../src/client.ts";
-import { decodeFeedCursor, encodeFeedCursor, storeTagOf } from "../../src/news/feed-cursor.ts";
 
 /** Bots save cursors, so every later release must read this one. */
 const SAVED =
@@ -22,7 +22,9 @@ it("writes a cursor as base64url, and reads both alphabets", () => {
   const bytes = encodeFeedCursor("messages", cursor);
   expect([toClockText(bytes), Buffer.from(bytes).toString("base64url")]).toEqual([SAVED, SAVED]);
   for (const text of [SAVED, `${SAVED}\n`, Buffer.from(bytes).toString("base64")])
-    expect(decodeFeedCursor("messages", fromClockText(text)!)).toEqual(cursor);
+    expect(decodeFeedCursor({ name: "messages", kind: "table", label: "" }, fromClockText(text)!)).toEqual(
+      cursor,
+    );
 });
 
 it.each(["x", "=", "==", "a b", "AA=A", "10:30"])("does not take %j for a cursor, or for none", (text) => {

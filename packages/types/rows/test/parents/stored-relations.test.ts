@@ -1,4 +1,6 @@
 /** The methods for people, in a store whose admin has stored that cards belong to columns, and notes to cards. */
+import { utf8 } from "@lattice/model";
+import type { RestoredItem, StateReader } from "@lattice/store";
 import { MemoryReplica } from "@lattice/testkit";
 import { describe, expect, it } from "vitest";
 import { relationChanges, RELATIONS_TABLE, rows, storedName, rowsV1 } from "../../src/index.ts";
@@ -42,6 +44,13 @@ function copyOf(original: Replica): Replica {
   return copy;
 }
 
+async function restore(on: Replica, past: StateReader, prefix: string): Promise<RestoredItem[]> {
+  const steps = rows.past!.restore!(on.commandContext(), { past, prefix: utf8(prefix), dryRun: false });
+  const items: RestoredItem[] = [];
+  for await (const some of steps) items.push(...some);
+  return items;
+}
+
 describe("a row that a deleted parent hides", () => {
   it("is missing in each query and in a copy, until the parent is restored", async () => {
     const ann = await board();
@@ -51,7 +60,6 @@ describe("a row that a deleted parent hides", () => {
     await write(ben, { ...CARD, fields: { n: 3 } });
     sync(ann, ben);
     const shown = async ({ methods }: Replica) => {
-      const like = { idEndings: ["plan"], fields: [], lines: [], prefixLength: 0 };
       const feed: rowsV1.Row[] = [];
       for await (const { added } of methods.changes({ table: "cards" })) feed.push(...added);
       return {
@@ -60,18 +68,18 @@ describe("a row that a deleted parent hides", () => {
         count: (await methods.count({ table: "cards", where: '{"n":{"gt":0}}' })).count,
         tables: (await methods.tables({})).tables.map(({ name, count }) => `${count} ${name}`),
         dump: (await methods.dump({ table: "cards" })).rows.length,
-        like: (await methods.dump({ table: "cards", like })).rows.length,
+        where: (await methods.dump({ table: "cards", where: '{"id":"plan"}' })).rows.length,
         feed: idsOf(feed),
         conflicts: idsOf((await methods.conflicts({})).conflicts),
       };
     };
     const before = await shown(ann);
-    expect(before).toMatchObject({ list: ["plan", "ship"], like: 1, conflicts: ["plan"] });
+    expect(before).toMatchObject({ list: ["plan", "ship"], where: 1, conflicts: ["plan"] });
 
     await ben.methods.delete(COLUMN);
     ann.pull(ben);
     const tables = ["1 cards", "1 columns"];
-    const after = { list: ["ship"], count: 1, tables, dump: 1, like: 0, feed: ["ship"], conflicts: [] };
+    const after = { list: ["ship"], count: 1, tables, dump: 1, where: 0, feed: ["ship"], conflicts: [] };
     expect([await shown(ann), await shown(copyOf(ann))]).toEqual([after, after]);
     await ann.methods.restore(COLUMN);
     expect(await shown(ann)).toEqual(before);
@@ -89,11 +97,46 @@ describe("a row that a deleted parent hides", () => {
       () => methods.insert({ ...CARD, fields: '{"n":2}' }),
       () => methods.load({ table: "cards", rows: ['{"id":"ship","n":2}', '{"id":"plan","n":2}'] }),
       () => methods.restore(CARD),
+      () => write(ann, { ...CARD, fields: { n: 2 } }),
+      () => write(ann, { ...CARD, fields: { n: 2 }, movedFrom: CARD }),
+      () => methods.pushText({ ...CARD, field: "text", update: Uint8Array.of(0, 0) }),
       () => methods.download({ ...CARD, field: "image" }),
     ])
       await expect(call()).rejects.toThrow('is deleted with the row "todo" of "columns": restore that first');
     await methods.delete(CARD);
     expect(ann.log).toHaveLength(writeCount);
+  });
+
+  it("is reported by a restore that leaves out its parent, and stays hidden", async () => {
+    const ann = await board();
+    const past = ann.reopen().state.reader;
+    await write(ann, { ...CARD, fields: { n: 2 } });
+    await write(ann, { ...COLUMN, kind: DELETE });
+    for (const prefix of ["cards/plan", "notes/"])
+      expect(await restore(ann, past, prefix)).toMatchObject([{ action: "unchanged", isHidden: true }]);
+    expect(await cardsOf(ann)).toEqual(["ship"]);
+    await restore(ann, past, "c");
+    expect(JSON.parse((await ann.methods.get(CARD)).row!.fields)).toMatchObject({ n: 1 });
+  });
+
+  it("is reported by the revert of its edit, and stays hidden", async () => {
+    const ann = await board();
+    const past = ann.reopen().state.reader;
+    await write(ann, { ...CARD, fields: { n: 2 } });
+    const task = { past, ops: [ann.log.at(-1)!.op], dryRun: false };
+    await ann.methods.delete(COLUMN);
+    const items: RestoredItem[] = [];
+    for await (const some of rows.past!.revert!(ann.commandContext(), task)) items.push(...some);
+    expect([items, await cardsOf(ann)]).toMatchObject([[{ isHidden: true }], ["ship"]]);
+  });
+
+  it("is hidden again by a restore to a time at which its parent was deleted", async () => {
+    const ann = await board();
+    await ann.methods.delete(COLUMN);
+    const past = ann.reopen().state.reader;
+    await ann.methods.restore(COLUMN);
+    await restore(ann, past, "");
+    expect(await cardsOf(ann)).toEqual(["ship"]);
   });
 
   it("leaves a watch with its parent, and returns with it", async () => {

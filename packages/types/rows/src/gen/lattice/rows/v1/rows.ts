@@ -407,17 +407,17 @@ export interface DumpRequest {
      */
     ids: string[];
     /**
-     * Only the rows that may belong to these lines of a file. Not with `ids`.
-     *
-     * @generated from protobuf field: lattice.rows.v1.Likeness like = 4
-     */
-    like?: Likeness;
-    /**
      * Adds `$version` to each row, a text that changes whenever the row does.
      *
      * @generated from protobuf field: optional bool versions = 5
      */
     versions?: boolean;
+    /**
+     * As in Query. Not with `ids`.
+     *
+     * @generated from protobuf field: string where = 6
+     */
+    where: string;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.DumpReply
@@ -447,57 +447,6 @@ export interface DumpReply {
      * @generated from protobuf field: uint32 text_count = 5
      */
     textCount: number;
-    /**
-     * Only with `like`: the highest number in the id of a row that this page has passed, even if it is not listed.
-     *
-     * @generated from protobuf field: optional uint32 last_number = 6
-     */
-    lastNumber?: number;
-    /**
-     * Only with `like`, and only if this page has passed deleted rows whose ids have one of the endings.
-     *
-     * @generated from protobuf field: lattice.rows.v1.DeletedRows deleted = 7
-     */
-    deleted?: DeletedRows;
-}
-/**
- * @generated from protobuf message lattice.rows.v1.DeletedRows
- */
-export interface DeletedRows {
-    /**
-     * @generated from protobuf field: repeated string ids = 1
-     */
-    ids: string[];
-}
-/**
- * Describes lines without ids. A row resembles them if its id has one of the endings, or if it has the values of one line.
- *
- * @generated from protobuf message lattice.rows.v1.Likeness
- */
-export interface Likeness {
-    /**
-     * @generated from protobuf field: repeated string id_endings = 1
-     */
-    idEndings: string[];
-    /**
-     * At most 64.
-     *
-     * @generated from protobuf field: repeated string fields = 2
-     */
-    fields: string[];
-    /**
-     * For each line, a JSON array with a value for each of `fields`. Null is also a missing value. Texts are compared without
-     * spaces, points, commas and apostrophes, and in one Unicode form. A field that holds rich texts is not compared.
-     *
-     * @generated from protobuf field: repeated string lines = 3
-     */
-    lines: string[];
-    /**
-     * For `last_number`. After this many characters, an id with a number has "r", the number in 8 digits, and 13 hex digits.
-     *
-     * @generated from protobuf field: uint32 prefix_length = 4
-     */
-    prefixLength: number;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.LoadRequest
@@ -1093,7 +1042,8 @@ export interface WriteRequest {
      */
     changes: Change[];
     /**
-     * A deletion notes what it has seen of the rows below it, even if its row is deleted already.
+     * A deletion notes what it has seen of the rows below it, even if its row is deleted already. Empty: those that an
+     * admin's app has stored.
      *
      * @generated from protobuf field: repeated lattice.rows.v1.Relation relations = 2
      */
@@ -1181,8 +1131,10 @@ export interface Change {
      */
     defaults?: string;
     /**
-     * For an insert or an upsert: moves that row here, with its values, sets, files and time of creation, and deletes it there. An
-     * insert fails with already-exists if this row is deleted or has other contents. An upsert replaces them.
+     * Moves that row here, with its values, sets, files and time of creation, and with its rich texts as plain texts. An insert or
+     * an upsert deletes it there. An insert fails with already-exists if this row is deleted or has other contents, and an upsert
+     * replaces them. A delete takes a deleted row, unless this one was ever written. An update names its own row, which may be
+     * deleted. Either all changes of a write have this or none, and it has no undo. With `relations`, a deleted parent hides the rows.
      *
      * @generated from protobuf field: lattice.rows.v1.Reference moved_from = 12
      */
@@ -1507,6 +1459,13 @@ export interface TrashRequest {
      * @generated from protobuf field: uint32 limit = 2
      */
     limit: number;
+    /**
+     * If set, even to "": lists the deleted rows after this id in the order of their ids, also those without values. The list is
+     * complete once a reply has no rows.
+     *
+     * @generated from protobuf field: optional string after = 3
+     */
+    after?: string;
 }
 /**
  * @generated from protobuf message lattice.rows.v1.TrashReply
@@ -1830,7 +1789,8 @@ export interface TotalsRequest {
      */
     accepted?: string;
     /**
-     * The stream ends after its first step, and ignores `by` and `sum`. It then reads only the rows that it must.
+     * The stream ends after its first step, and ignores `by` and `sum`. It then reads only the rows that it must. Its total
+     * includes the unchecked rows, and `unchecked` has [field, ids, values], without values for rows that lack the field.
      *
      * @generated from protobuf field: optional bool is_count = 8
      */
@@ -3793,8 +3753,8 @@ class DumpRequest$Type extends MessageType<DumpRequest> {
             { no: 1, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.values": "Tables prefix tables.name" } },
             { no: 2, name: "cursor", kind: "scalar", T: 12 /*ScalarType.BYTES*/, options: { "lattice.options.v1.named": true } },
             { no: 3, name: "ids", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "only the rows with these ids", "lattice.options.v1.named": true } },
-            { no: 4, name: "like", kind: "message", T: () => Likeness, options: { "lattice.options.v1.help": "for imports: only the rows that resemble these lines", "lattice.options.v1.named": true } },
-            { no: 5, name: "versions", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "for imports: give each row its $version", "lattice.options.v1.named": true } }
+            { no: 5, name: "versions", kind: "scalar", opt: true, T: 8 /*ScalarType.BOOL*/, options: { "lattice.options.v1.help": "for imports: give each row its $version", "lattice.options.v1.named": true } },
+            { no: 6, name: "where", kind: "scalar", T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.help": "only the rows that meet these conditions", "lattice.options.v1.named": true, "lattice.options.v1.json": "object" } }
         ]);
     }
     create(value?: PartialMessage<DumpRequest>): DumpRequest {
@@ -3802,6 +3762,7 @@ class DumpRequest$Type extends MessageType<DumpRequest> {
         message.table = "";
         message.cursor = new Uint8Array(0);
         message.ids = [];
+        message.where = "";
         if (value !== undefined)
             reflectionMergePartial<DumpRequest>(this, message, value);
         return message;
@@ -3820,11 +3781,11 @@ class DumpRequest$Type extends MessageType<DumpRequest> {
                 case /* repeated string ids */ 3:
                     message.ids.push(reader.string());
                     break;
-                case /* lattice.rows.v1.Likeness like */ 4:
-                    message.like = Likeness.internalBinaryRead(reader, reader.uint32(), options, message.like);
-                    break;
                 case /* optional bool versions */ 5:
                     message.versions = reader.bool();
+                    break;
+                case /* string where */ 6:
+                    message.where = reader.string();
                     break;
                 default:
                     let u = options.readUnknownField;
@@ -3847,12 +3808,12 @@ class DumpRequest$Type extends MessageType<DumpRequest> {
         /* repeated string ids = 3; */
         for (let i = 0; i < message.ids.length; i++)
             writer.tag(3, WireType.LengthDelimited).string(message.ids[i]);
-        /* lattice.rows.v1.Likeness like = 4; */
-        if (message.like)
-            Likeness.internalBinaryWrite(message.like, writer.tag(4, WireType.LengthDelimited).fork(), options).join();
         /* optional bool versions = 5; */
         if (message.versions !== undefined)
             writer.tag(5, WireType.Varint).bool(message.versions);
+        /* string where = 6; */
+        if (message.where !== "")
+            writer.tag(6, WireType.LengthDelimited).string(message.where);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3871,9 +3832,7 @@ class DumpReply$Type extends MessageType<DumpReply> {
             { no: 2, name: "next", kind: "scalar", T: 12 /*ScalarType.BYTES*/ },
             { no: 3, name: "file_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
             { no: 4, name: "conflict_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 5, name: "text_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
-            { no: 6, name: "last_number", kind: "scalar", opt: true, T: 13 /*ScalarType.UINT32*/ },
-            { no: 7, name: "deleted", kind: "message", T: () => DeletedRows }
+            { no: 5, name: "text_count", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
         ]);
     }
     create(value?: PartialMessage<DumpReply>): DumpReply {
@@ -3907,12 +3866,6 @@ class DumpReply$Type extends MessageType<DumpReply> {
                 case /* uint32 text_count */ 5:
                     message.textCount = reader.uint32();
                     break;
-                case /* optional uint32 last_number */ 6:
-                    message.lastNumber = reader.uint32();
-                    break;
-                case /* lattice.rows.v1.DeletedRows deleted */ 7:
-                    message.deleted = DeletedRows.internalBinaryRead(reader, reader.uint32(), options, message.deleted);
-                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -3940,12 +3893,6 @@ class DumpReply$Type extends MessageType<DumpReply> {
         /* uint32 text_count = 5; */
         if (message.textCount !== 0)
             writer.tag(5, WireType.Varint).uint32(message.textCount);
-        /* optional uint32 last_number = 6; */
-        if (message.lastNumber !== undefined)
-            writer.tag(6, WireType.Varint).uint32(message.lastNumber);
-        /* lattice.rows.v1.DeletedRows deleted = 7; */
-        if (message.deleted)
-            DeletedRows.internalBinaryWrite(message.deleted, writer.tag(7, WireType.LengthDelimited).fork(), options).join();
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
@@ -3956,124 +3903,6 @@ class DumpReply$Type extends MessageType<DumpReply> {
  * @generated MessageType for protobuf message lattice.rows.v1.DumpReply
  */
 export const DumpReply = /* @__PURE__ */ new DumpReply$Type();
-// @generated message type with reflection information, may provide speed optimized methods
-class DeletedRows$Type extends MessageType<DeletedRows> {
-    constructor() {
-        super("lattice.rows.v1.DeletedRows", [
-            { no: 1, name: "ids", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ }
-        ]);
-    }
-    create(value?: PartialMessage<DeletedRows>): DeletedRows {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.ids = [];
-        if (value !== undefined)
-            reflectionMergePartial<DeletedRows>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: DeletedRows): DeletedRows {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated string ids */ 1:
-                    message.ids.push(reader.string());
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: DeletedRows, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated string ids = 1; */
-        for (let i = 0; i < message.ids.length; i++)
-            writer.tag(1, WireType.LengthDelimited).string(message.ids[i]);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
-}
-/**
- * @generated MessageType for protobuf message lattice.rows.v1.DeletedRows
- */
-export const DeletedRows = /* @__PURE__ */ new DeletedRows$Type();
-// @generated message type with reflection information, may provide speed optimized methods
-class Likeness$Type extends MessageType<Likeness> {
-    constructor() {
-        super("lattice.rows.v1.Likeness", [
-            { no: 1, name: "id_endings", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 2, name: "fields", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 3, name: "lines", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
-            { no: 4, name: "prefix_length", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
-        ]);
-    }
-    create(value?: PartialMessage<Likeness>): Likeness {
-        const message = globalThis.Object.create((this.messagePrototype!));
-        message.idEndings = [];
-        message.fields = [];
-        message.lines = [];
-        message.prefixLength = 0;
-        if (value !== undefined)
-            reflectionMergePartial<Likeness>(this, message, value);
-        return message;
-    }
-    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Likeness): Likeness {
-        let message = target ?? this.create(), end = reader.pos + length;
-        while (reader.pos < end) {
-            let [fieldNo, wireType] = reader.tag();
-            switch (fieldNo) {
-                case /* repeated string id_endings */ 1:
-                    message.idEndings.push(reader.string());
-                    break;
-                case /* repeated string fields */ 2:
-                    message.fields.push(reader.string());
-                    break;
-                case /* repeated string lines */ 3:
-                    message.lines.push(reader.string());
-                    break;
-                case /* uint32 prefix_length */ 4:
-                    message.prefixLength = reader.uint32();
-                    break;
-                default:
-                    let u = options.readUnknownField;
-                    if (u === "throw")
-                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
-                    let d = reader.skip(wireType);
-                    if (u !== false)
-                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
-            }
-        }
-        return message;
-    }
-    internalBinaryWrite(message: Likeness, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
-        /* repeated string id_endings = 1; */
-        for (let i = 0; i < message.idEndings.length; i++)
-            writer.tag(1, WireType.LengthDelimited).string(message.idEndings[i]);
-        /* repeated string fields = 2; */
-        for (let i = 0; i < message.fields.length; i++)
-            writer.tag(2, WireType.LengthDelimited).string(message.fields[i]);
-        /* repeated string lines = 3; */
-        for (let i = 0; i < message.lines.length; i++)
-            writer.tag(3, WireType.LengthDelimited).string(message.lines[i]);
-        /* uint32 prefix_length = 4; */
-        if (message.prefixLength !== 0)
-            writer.tag(4, WireType.Varint).uint32(message.prefixLength);
-        let u = options.writeUnknownFields;
-        if (u !== false)
-            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
-        return writer;
-    }
-}
-/**
- * @generated MessageType for protobuf message lattice.rows.v1.Likeness
- */
-export const Likeness = /* @__PURE__ */ new Likeness$Type();
 // @generated message type with reflection information, may provide speed optimized methods
 class LoadRequest$Type extends MessageType<LoadRequest> {
     constructor() {
@@ -6613,7 +6442,8 @@ class TrashRequest$Type extends MessageType<TrashRequest> {
     constructor() {
         super("lattice.rows.v1.TrashRequest", [
             { no: 1, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
-            { no: 2, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/ }
+            { no: 2, name: "limit", kind: "scalar", T: 13 /*ScalarType.UINT32*/ },
+            { no: 3, name: "after", kind: "scalar", opt: true, T: 9 /*ScalarType.STRING*/, options: { "lattice.options.v1.named": true } }
         ]);
     }
     create(value?: PartialMessage<TrashRequest>): TrashRequest {
@@ -6635,6 +6465,9 @@ class TrashRequest$Type extends MessageType<TrashRequest> {
                 case /* uint32 limit */ 2:
                     message.limit = reader.uint32();
                     break;
+                case /* optional string after */ 3:
+                    message.after = reader.string();
+                    break;
                 default:
                     let u = options.readUnknownField;
                     if (u === "throw")
@@ -6653,6 +6486,9 @@ class TrashRequest$Type extends MessageType<TrashRequest> {
         /* uint32 limit = 2; */
         if (message.limit !== 0)
             writer.tag(2, WireType.Varint).uint32(message.limit);
+        /* optional string after = 3; */
+        if (message.after !== undefined)
+            writer.tag(3, WireType.LengthDelimited).string(message.after);
         let u = options.writeUnknownFields;
         if (u !== false)
             (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);

@@ -2,8 +2,13 @@
 import { LatticeError } from "@lattice/model/errors";
 import { MINUTE_MS } from "@lattice/model/internal/time-units";
 import { shortHash } from "@lattice/model/internal/short-form";
-import type { daemon } from "@lattice/proto";
-import type { LatticeClient } from "../client/client.ts";
+import type { LatticeClient } from "@lattice/rpc/calling";
+
+/** As in daemon.proto. */
+interface OwnWrite {
+  readonly seq: bigint;
+  readonly hash: Uint8Array;
+}
 
 /** With less time than this, nobody could read the advice and follow it. */
 const USEFUL_MS_MIN = MINUTE_MS;
@@ -17,11 +22,11 @@ export type WayBack =
   | { readonly kind: "unsupported" };
 
 export class ImportWrites {
-  readonly #writes: daemon.OwnWrite[] = [];
+  readonly #writes: OwnWrite[] = [];
   #firstMs = 0;
 
   /** Takes the `writes` of a reply. */
-  add(writes: readonly daemon.OwnWrite[]): void {
+  add(writes: readonly OwnWrite[]): void {
     if (this.#writes.length === 0) this.#firstMs = Date.now();
     this.#writes.push(...writes);
   }
@@ -31,7 +36,7 @@ export class ImportWrites {
    * has only writes of this import.
    */
   get names(): string[] {
-    const ranges: { first: daemon.OwnWrite; last: daemon.OwnWrite }[] = [];
+    const ranges: { first: OwnWrite; last: OwnWrite }[] = [];
     for (const write of this.#writes.toSorted((a, b) => Number(a.seq - b.seq))) {
       const range = ranges.at(-1);
       if (range?.last.seq === write.seq - 1n) range.last = write;

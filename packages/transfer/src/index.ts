@@ -1,0 +1,16 @@
+export type { Fault, ImportOptions, OptionName } from "./options.ts";
+export type { Json, Row } from "./row.ts";
+export type { Change, Target, Written } from "./targets/target.ts";
+export { shownText } from "./shapes/bytes-text.ts";
+export { ImportWrites, type WayBack } from "./targets/import-writes.ts";
+export { lossWarnings, openTarget, type TargetChoice } from "./targets/open-target.ts";
+export { StoreCalls, type StoreCallsOptions } from "./targets/store-calls.ts";
+export { listChanges, type ListedChange, type ListedValue } from "./listing/list-changes.ts";
+export { exportLines, type ExportOptions, type ExportPart } from "./export/export-lines.ts";
+export { applyPlan, type ApplyOptions } from "./plan/apply-plan.ts";
+export { planImport } from "./plan/plan-import.ts";
+export type { CellConflict, Conflict, Counts, Outcome, Plan } from "./plan/plan.ts";
+export { textOfConflict } from "./plan/wording.ts";
+export { assertFileSize, FILE_BYTES_MAX } from "./files/limits.ts";
+export { readRecords } from "./files/csv/records.ts";
+export { csvLine } from "./files/write-csv.ts";
