@@ -41,7 +41,7 @@ spec:
   serviceName: lattice
   # Must match --initial-cluster.
   replicas: 3
-  # The first member cannot become ready alone.
+  # A new cluster needs all members before one becomes ready.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app.kubernetes.io/name: lattice }

@@ -65,7 +65,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The backup's disk of {{ $labels.instance }} hangs. Check that disk."
+          summary: "The backup's disk of {{ $labels.instance }} hangs or is gone. Check that disk and its mount."
 
   - name: lattice-keeper-fleet
     rules:
@@ -74,7 +74,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value }} processes cannot reach the database, the bucket or another process. Their /health says which."
+          summary: "{{ $value }} processes cannot reach the database, the bucket, another process or their own files. Their /health says which."
 
       - alert: KeeperEngineErrors
         expr: >

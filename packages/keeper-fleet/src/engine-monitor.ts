@@ -20,6 +20,8 @@ interface EngineMonitorOptions extends Engines {
   readonly clock: Clock;
   readonly log?: Log | undefined;
   readonly outages: Outages;
+  /** Rejects if the database is not the keeper's. */
+  readonly checkDatabase: () => Promise<void>;
   /** Called for each restore that is new to this process. The first check also reports one from before the start. */
   readonly onRestore: () => void;
   /** Called when the database has restarted or failed over. */
@@ -124,9 +126,9 @@ export class EngineMonitor {
   }
 
   /**
-   * Raises the pulse if that is due. Otherwise it reads one object, and ignores the content: the access key or the
-   * route of this process may have failed while others keep the pulse going. During an outage it always raises the
-   * pulse, so that only a write can end the outage.
+   * Raises the pulse if that is due. Otherwise it only reads the mark: the access key or the route of this process may
+   * have failed while others keep the pulse going. During an outage it always raises the pulse, so that only a write can
+   * end the outage.
    */
   async #checkBucket({ pulseMs }: Overview): Promise<void> {
     const { bucket, clock, outages } = this.#options;

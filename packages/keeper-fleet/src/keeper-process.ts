@@ -7,14 +7,14 @@
  *  - a `FleetMember`, which takes and releases teams, and holds the *lease* that shows that this process lives.
  * This class starts and stops all that, and runs the regular tasks. The database and the bucket are its *engines*.
  */
-import { rm } from "node:fs/promises";
 import { Keeper, type KeeperFigures, type KeeperOptions, type Restored } from "@lattice/keeper";
 import { nextAbort, toHex, withTimeout, type Log } from "@lattice/model";
 import type { Transport } from "@lattice/net";
 import { errorLog } from "@lattice/node/internal/keeper";
-import { cacheRoomBytes } from "./cache/cache-room.ts";
+import { CacheDirectory } from "./cache/cache-directory.ts";
 import { EngineMonitor } from "./engine-monitor.ts";
 import type { Engines } from "./engines/engines.ts";
+import { MatchedEngines } from "./engines/matched-engines.ts";
 import { collectGarbage, findOrphans } from "./engines/objects.ts";
 import { FleetMember, type MemberPorts } from "./fleet-member.ts";
 import { collectSetAside } from "./frames/set-aside.ts";
@@ -26,12 +26,16 @@ import { fleetDisk } from "./owners/fleet-disk.ts";
 import type { OwnedTeam } from "./owners/owned-team.ts";
 import { RevivedTeams } from "./owners/revived-teams.ts";
 
-export type KeeperProcessOptions = Omit<KeeperOptions, "disk" | "fleet" | "transportOf"> & MemberPorts;
+export type KeeperProcessOptions = Omit<KeeperOptions, "disk" | "fleet" | "transportOf"> &
+  MemberPorts & {
+    /** Says which key this process would lack at its next start, and what to do. Returns undefined if it has all. */
+    readonly describeLostKey?: () => string | undefined;
+  };
 
 export interface FleetFigures {
   /** Whether a proxy should send connections to this process. */
   readonly isReady: boolean;
-  /** What is wrong with the database, the bucket or another process, and what to do. */
+  /** What is wrong with the database, the bucket, another process or the files of this one, and what to do. */
   readonly outage: string | undefined;
   /** This process, and the others that have a lease. */
   readonly processCount: number;
@@ -55,12 +59,11 @@ export class KeeperProcess {
   readonly #outages: Outages;
   readonly #counted: CountedEngines;
   readonly #engines: EngineMonitor;
+  readonly #caches: CacheDirectory;
   readonly #revivedTeams: RevivedTeams;
   readonly #cancelTimerByTask = new Map<string, () => void>();
   /** The constructor of `Keeper` sets it, because the member needs parts of that keeper. */
   #member!: FleetMember;
-  /** `start` measures this before the process can take a team. */
-  #freeBytes = Infinity;
   /** Set once `close` has been called. */
   #closed: Promise<void> | undefined;
 
@@ -69,13 +72,16 @@ export class KeeperProcess {
     // A stop cuts the requests that are under way, which is no fault of an engine.
     const logUntilClosed: Log = (...line) => void (this.#closed === undefined && givenOptions.log?.(...line));
     this.#counted = new CountedEngines({ ...givenOptions, log: logUntilClosed });
-    const options = { ...givenOptions, database: this.#counted.database, bucket: this.#counted.bucket };
+    const matched = new MatchedEngines(this.#counted, logUntilClosed);
+    const options = { ...givenOptions, database: matched.database, bucket: matched.bucket };
     this.#options = options;
     this.#outages = new Outages(options.log);
+    this.#caches = new CacheDirectory({ ...options, outages: this.#outages });
     this.#revivedTeams = new RevivedTeams(options.database);
     this.#engines = new EngineMonitor({
       ...options,
       outages: this.#outages,
+      checkDatabase: () => matched.checkDatabase(),
       // The caches still have the writes that the database has lost. While they do, no member sends those writes again.
       // Giving up the teams deletes the caches.
       onRestore: () => {
@@ -108,7 +114,7 @@ export class KeeperProcess {
 
   /** The room for caches, as of the last look at the disk. */
   freeBytes(): number {
-    return this.#freeBytes;
+    return this.#caches.freeBytes;
   }
 
   /** The numbers of teams, damaged teams, customers and bytes are those of the whole fleet. The rest is about this process. */
@@ -139,7 +145,7 @@ export class KeeperProcess {
    */
   async start(): Promise<void> {
     // The caches of an earlier run may be outdated, and were never synced to disk.
-    await rm(this.#options.directory, { recursive: true, force: true });
+    await this.#caches.clear();
 
     // The lease announces this process's load, which depends on these two checks.
     await this.#repeat("look at the disk", TICK_MS, () => this.#checkRoom());
@@ -147,6 +153,7 @@ export class KeeperProcess {
     await this.#member.lease.keepRenewing();
     await this.#repeat("count the damaged teams", TICK_MS, () => this.#engines.checkTeams());
 
+    void this.#repeat("look for the keys", TICK_MS, async () => this.#checkKeys());
     void this.#repeat("share the quotas", TICK_MS, () => this.#shareQuotas());
     void this.#repeat("copy the decisions", TICK_MS, () => this.#copyDecisions());
     void this.#repeat("look for lost logs", TICK_MS, () => this.#member.housekeeping.lookForLostLogs());
@@ -228,8 +235,15 @@ export class KeeperProcess {
 
   /** Measures the room for caches, and releases the teams that are idle or must make room. */
   async #checkRoom(): Promise<void> {
-    this.#freeBytes = await cacheRoomBytes(this.#options.directory);
+    await this.#caches.look();
     this.#member.housekeeping.releaseTeams();
+  }
+
+  /** The process has its keys in memory and serves on, so the operator can bring them back before a restart. */
+  #checkKeys(): void {
+    const text = this.#options.describeLostKey?.();
+    if (text === undefined) this.#outages.noteSuccess("keys");
+    else this.#outages.noteFailure("keys", text);
   }
 
   /**

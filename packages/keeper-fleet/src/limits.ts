@@ -106,6 +106,14 @@ export const QUERY_WAIT_MS = 30_000;
 /** The timeout of each attempt at a request to the bucket. A request that the bucket throttles is repeated as long. */
 export const BUCKET_WAIT_MS = 20_000;
 export const BUCKET_ATTEMPTS_MAX = 3;
+/** The largest answers that are read from the bucket. An object has about `PART_BYTES`, and a key at most 1 KiB. */
+export const OBJECT_BYTES_MAX: number = 256 << 20;
+export const LISTING_BYTES_MAX: number = 4 << 20;
+export const ERROR_BYTES_MAX: number = 64 << 10;
+/** How many keys a page of a listing may have. Some servers would send more if the request did not say so. */
+export const LISTING_KEYS_MAX = 1_000;
+/** A listing fails after this many empty pages in a row. S3 sends one for about a thousand deleted versions. */
+export const EMPTY_PAGES_MAX = 10_000;
 /** After the log has named a failed request, further failures of that kind are only counted for this long. */
 export const FAILURE_LOG_PAUSE_MS: number = MINUTE_MS;
 /** The shortest pause after the bucket has throttled a request. Some servers allow one write a second to a key. */

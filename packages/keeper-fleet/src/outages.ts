@@ -1,12 +1,12 @@
 /**
  * Tracks which of the things that a process of a *fleet*, a keeper on several machines, depends on are failing: the
- * database, the bucket, or the other processes. Regular checks report each result here. The log gets one line when an
- * outage begins and one when it ends, and the health check shows the oldest outage that lasts.
+ * database, the bucket, the other processes, or its own files. Regular checks report each result here. The log gets one
+ * line when an outage begins and one when it ends, and the health check shows the oldest outage that lasts.
  */
 import { LatticeError, type Log } from "@lattice/model";
 
-/** "primary" fails if the database's address leads to a standby, or to the server from before a failover. */
-type Part = "database" | "primary" | "bucket" | "processes";
+/** "primary" fails if the database's address leads to a standby, a former primary, or not to the keeper's data. */
+type Part = "database" | "primary" | "bucket" | "processes" | "caches" | "keys";
 
 interface Outage {
   /** The message of the latest failure. */

@@ -3,8 +3,10 @@ export { decodeGrant, makeToken, type Grant, type KeeperAddress } from "./accoun
 export type { AccountFigures } from "./accounts/registry.ts";
 export { findDamage } from "./disk/check-team.ts";
 export { backupsIn, DirectoryBackup, type BackupFolder } from "./disk/directory-backup.ts";
+export { diskError } from "./disk/disk-error.ts";
+export { findGraveLosses, findLostTerms } from "./disk/expected.ts";
 export { KeeperDirectory, readRecords } from "./disk/keeper-directory.ts";
-export { TERMS_FILE } from "./disk/layout.ts";
+export { BACKUP_FILE, teamNamesIn, teamsIn, TERMS_FILE } from "./disk/layout.ts";
 export { findMissing } from "./disk/missing-files.ts";
 export { replaceFile } from "./disk/replace-file.ts";
 export { readSealed, writeSealed } from "./disk/sealed-file.ts";

@@ -14,8 +14,14 @@ export const TEAM_TABLES: readonly string[] = [...INVENTORY_TABLES, DEPOSITS_TAB
 
 export interface KeeperDisk {
   records(onUnusable?: (id: string) => void): TeamRecord[];
-  /** Also true for a team whose record is unusable. */
+  /** Also true for a team whose record is unusable, or that is missing. */
   has(id: string): boolean;
+  /** Whether all files of a team are gone, although it was never removed. */
+  isMissing?(id: string): boolean;
+  /** An error while the place of all teams is gone. The disk then counts as full, and calls that use it throw this. */
+  loss?(): LatticeError | undefined;
+  /** Whether the disk has refused a write as read-only, and still does. It then counts as full. */
+  isReadOnly?(): boolean;
   /** Creates the team if necessary. Resolves when the record is durable. Calls for one team must not overlap. */
   write(record: TeamRecord): Promise<void>;
   /** Comes before each `open` and `barsOf`, for a disk that must fetch the team first. */
@@ -80,6 +86,8 @@ export interface Backup {
   /** The team may be open, but must not open or close meanwhile. A crash leaves the old copy, and so does damage, for which it throws `corrupt`. */
   copy(id: string, how: { readonly sharesNothing: boolean }): Promise<void>;
   copyTerms(): Promise<void>;
+  /** Lists the teams that it has, and those whose copy has `failed`, so that a check of the backup notices if one is missing. */
+  noteTeams(failed: readonly string[]): Promise<void>;
   /** Notes that the copies have all writes from before this time. */
   noteComplete(sinceMs: number): Promise<void>;
   /** Returns one line for each damaged file of the newest copy. A line may be wrong if that is replaced meanwhile. */

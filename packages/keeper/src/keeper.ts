@@ -81,8 +81,8 @@ export class Keeper implements AsyncDisposable {
     this.#teams = teams;
     const parts = { registry, teams, calls: this.#calls() };
     const fleet = options.fleet?.(parts) ?? new SoleProcess(parts, disk.terms!);
-    const hasUnusableTeam = (): boolean => this.#unusableCount > 0;
-    this.#maintenance = new Maintenance({ registry, teams, fleet, hasUnusableTeam }, options);
+    const unusableTeams = (): string[] => this.#unusableTeams;
+    this.#maintenance = new Maintenance({ registry, teams, fleet, unusableTeams }, options);
     this.#reception = new Reception(fleet, options);
     this.operator = new Operator(fleet, options);
     // A backup may have a team that was deleted later, and a crash may have interrupted a deletion.
@@ -125,7 +125,7 @@ export class Keeper implements AsyncDisposable {
       load: this.#teams.load,
       damagedTeamCount:
         this.#registry.teams().filter(({ damagedMs }) => damagedMs !== undefined).length +
-        this.#unusableCount,
+        this.#unusableTeams.length,
       sessionCount: open.values().reduce((sum, team) => sum + team.sessionCount, 0),
       accountCount: accounts.length,
       fullAccountCount: accounts.filter(({ grant, usedBytes }) => usedBytes >= grant.quotaBytes).length,
@@ -192,9 +192,9 @@ export class Keeper implements AsyncDisposable {
     return team?.bars(passes) === true ? undefined : team;
   }
 
-  get #unusableCount(): number {
+  get #unusableTeams(): string[] {
     const { disk } = this.#options;
-    return this.#unusable.filter((id) => disk.has(id) && this.#registry.get(id) === undefined).length;
+    return this.#unusable.filter((id) => disk.has(id) && this.#registry.get(id) === undefined);
   }
 
   #isDamaged(id: string): boolean {

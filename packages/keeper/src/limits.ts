@@ -40,6 +40,8 @@ export const SET_ASIDE_KEEP_MS: number = 30 * DAY_MS;
 export const FILE_GRACE_MS: number = 7 * DAY_MS;
 /** A page asks the keeper to keep a file before it makes the write. That is dated at most this much later. */
 export const WRITE_LAG_MS: number = HOUR_MS;
+/** The disk knows the last request to keep a file only this exactly. It must be far below `WRITE_LAG_MS`. */
+export const ASKED_TOLERANCE_MS: number = 10 * MINUTE_MS;
 
 /** By default, all files of a team are read this often, so that members can replace damaged ones. */
 export const SCRUB_MS: number = 7 * DAY_MS;
@@ -47,7 +49,7 @@ export const SCRUB_MS: number = 7 * DAY_MS;
 export const CHECKED_BYTES_PER_MS = 128;
 /** That check leaves out the files of a larger team, which would keep its members waiting. */
 export const CHECKED_FILES_BYTES_MAX: number = 32 << 20;
-/** The backup gets a new generation this often, and keeps so many. */
+/** The backup gets a new generation this often. It keeps so many of the newest, and one for each of so many days. */
 export const GENERATION_MS: number = DAY_MS;
 export const GENERATION_COUNT = 7;
 /** For this long after a restore, the keeper mentions it to those who recover, or whom it does not know. */

@@ -3,6 +3,7 @@ import { LatticeError } from "@lattice/model";
 import { DAY_MS } from "@lattice/model/internal/time-units";
 import { isAbandoned, withHost } from "./accounts/guests.ts";
 import type { Registry } from "./accounts/registry.ts";
+import { diskError } from "./disk/disk-error.ts";
 import type { Fleet } from "./fleet/fleet.ts";
 import { GENERATION_MS, RELEASED_KEEP_MS, SCRUB_MS } from "./limits.ts";
 import { certainReleaseMs, mayOwePushes } from "./team-record.ts";
@@ -33,15 +34,15 @@ interface MaintenanceParts {
   readonly registry: Registry;
   readonly teams: Teams;
   readonly fleet: Fleet;
-  /** Whether the disk has a team whose record cannot be read. */
-  readonly hasUnusableTeam: () => boolean;
+  /** The teams whose record was missing or unreadable at the start. */
+  readonly unusableTeams: () => string[];
 }
 
 export class Maintenance {
   readonly #registry: Registry;
   readonly #teams: Teams;
   readonly #fleet: Fleet;
-  readonly #hasUnusableTeam: () => boolean;
+  readonly #unusableTeams: () => string[];
   readonly #options: MaintenanceOptions;
   readonly #running = new Set<Promise<unknown>>();
   #backingUp: Promise<unknown> = Promise.resolve();
@@ -49,9 +50,9 @@ export class Maintenance {
   /** When the last round of backups that had no problem began; 0 if there was none. */
   backupMs = 0;
 
-  constructor({ registry, teams, fleet, hasUnusableTeam }: MaintenanceParts, options: MaintenanceOptions) {
+  constructor({ registry, teams, fleet, unusableTeams }: MaintenanceParts, options: MaintenanceOptions) {
     this.#fleet = fleet;
-    this.#hasUnusableTeam = hasUnusableTeam;
+    this.#unusableTeams = unusableTeams;
     this.#registry = registry;
     this.#teams = teams;
     this.#options = options;
@@ -75,7 +76,7 @@ export class Maintenance {
     await this.resumePushes();
     if (disk.backup === undefined) return;
     await this.backUp({ isAsked: false }).catch((error: unknown) =>
-      log?.("warn", "cannot keep a generation of the backup", { text: LatticeError.from(error).message }),
+      log?.("warn", "the backup has failed", { text: diskError(error).message }),
     );
   }
 
@@ -135,16 +136,21 @@ export class Maintenance {
         "failed-precondition",
         "the keeper has no directory for backups: start it with one",
       );
+    const loss = disk.loss?.();
+    if (loss !== undefined) throw loss;
     const startMs = clock.now();
     if (!this.#teams.signal.aborted) await backup.copyTerms();
     const problems = await this.#forEachTeam(this.#allTeams(), "cannot back up a team", (id) =>
       this.#teams.inTurn(id, () => this.#copy(id)),
     );
     if (this.#teams.signal.aborted) return { generation: undefined, teamCount: 0, problems };
+    const text = "its record is missing or unusable: verify the keeper";
+    problems.push(...this.#unusableTeams().map((team) => ({ team, text })));
+    await backup.noteTeams(problems.map(({ team }) => team));
     if (problems.length === 0) await backup.noteComplete(startMs);
     const isDue = isAsked || startMs - (await backup.generationMs()) >= GENERATION_MS;
     const generation = isDue ? await backup.addGeneration(startMs) : undefined;
-    const teamCount = this.#registry.size - problems.length;
+    const teamCount = this.#registry.size + this.#unusableTeams().length - problems.length;
     if (problems.length === 0) this.backupMs = startMs;
     if (problems.length === 0) log?.("info", "backup complete", { teams: teamCount });
     return { generation, teamCount, problems };
@@ -174,6 +180,7 @@ export class Maintenance {
     const record = this.#registry.get(id);
     const backup = this.#options.disk.backup!;
     if (record === undefined || record.registrant !== undefined) return;
+    this.#teams.noticeLoss(id);
     await this.#openIfUnverified(id);
     const isDamaged = this.#registry.get(id)!.damagedMs !== undefined;
     // It has got back all files that the backup has, so only a gap in a log would cost anything.
@@ -222,7 +229,7 @@ export class Maintenance {
     const record = withHost(this.#registry.get(id)!, hosts, clock.now());
     if (record !== this.#registry.get(id)) await this.#teams.save(record);
     // An unreadable record may be that of its host.
-    if (!isAbandoned(record, clock.now()) || this.#hasUnusableTeam()) return;
+    if (!isAbandoned(record, clock.now()) || this.#unusableTeams().length > 0) return;
     await disk.backup?.remove(id);
     await this.#teams.drop(id);
   }
@@ -261,7 +268,7 @@ export class Maintenance {
     for await (const team of ids) {
       if (this.#teams.signal.aborted) break;
       const running = work(team).catch((error: unknown) => {
-        problems.push({ team, text: LatticeError.from(error).message });
+        problems.push({ team, text: diskError(error).message });
         if (!this.#teams.signal.aborted) this.#options.log?.("warn", what, { ...problems.at(-1) });
       });
       this.#running.add(running);

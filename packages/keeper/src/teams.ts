@@ -99,6 +99,15 @@ export class Teams {
     for (const team of this.#open.values()) team.noteLimits();
   }
 
+  /** Treats a team whose files are all gone as damaged, so that it gets them back instead of beginning empty. */
+  noticeLoss(id: string): void {
+    const record = this.#registry.get(id);
+    if (record === undefined || this.#options.disk.isMissing?.(id) !== true) return;
+    this.#checkedMs.delete(id);
+    if (record.damagedMs === undefined) this.#noteDamage(id, "its folder is missing");
+    if (this.#open.has(id) && !this.#closing.has(id)) void this.#closeSoon(id);
+  }
+
   /** Aborted when the keeper stops. */
   get signal(): AbortSignal {
     return this.#ending.signal;
@@ -120,6 +129,7 @@ export class Teams {
     try {
       if (!this.#makeRoom(id, 0))
         throw new LatticeError("unavailable", "too many teams are active: try again later");
+      this.noticeLoss(id);
       await this.#checkIfDue(id);
       await this.#options.disk.load?.(id);
       await this.save({ ...this.#registry.get(id)!, isOpen: true });
@@ -182,6 +192,9 @@ export class Teams {
   async repair(id: string, { withFiles }: { withFiles: boolean }): Promise<string[]> {
     const { disk, clock } = this.#options;
     await this.close(id);
+    const record = this.#registry.get(id);
+    // The record on the disk tells the check and the backup which files the team needs.
+    if (record !== undefined && disk.isMissing?.(id) === true) await this.save(record);
     const found = this.#registry.get(id) ? await disk.check(id, { withFiles, repairs: true }) : [];
     this.#checkedMs.set(id, clock.now());
     for (const text of found) this.#noteDamage(id, text);
@@ -194,7 +207,8 @@ export class Teams {
   /** On a full disk, a team must still open for reading. Its old record then stays, which is safe because it can take nothing in. */
   async save(record: TeamRecord): Promise<void> {
     this.#registry.put(record);
-    await this.#options.disk.write(record).catch((error: unknown) => {
+    this.noticeLoss(record.id);
+    await this.#options.disk.write(this.#registry.get(record.id)!).catch((error: unknown) => {
       if (LatticeError.from(error).code !== "disk-full") throw error;
     });
   }

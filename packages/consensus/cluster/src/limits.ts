@@ -116,6 +116,10 @@ export const REPLACE_TIMEOUT_MS = MINUTE_MS;
 /** A member is a copy after so many refusals, this far apart. Together they take twice as long as a dead connection lasts. */
 export const COPY_REFUSALS = 4;
 export const COPY_REFUSAL_GAP_MS = 5_000;
+/** The pause before an initial member asks the missing ones again. */
+export const FOUNDING_RETRY_MS = 200;
+/** The interval at which a member checks that its directory is still at its path. */
+export const DIRECTORY_WATCH_MS = 1_000;
 /** How long to wait for members that may not have started yet. */
 export const ASK_MS = 2_000;
 /** A running member dials a missing one within this time, even if its earlier attempts got no answer at all. */

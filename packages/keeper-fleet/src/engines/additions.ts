@@ -31,6 +31,8 @@ const TABLE_BY_NAME: Readonly<Record<string, Table>> = {
   },
   // It has a row once a process has started, which an import must know.
   first_start: { columns: "is_only boolean primary key default true check (is_only)" },
+  // moved-out.ts explains it.
+  moved_out: { columns: "is_only boolean primary key default true check (is_only), directory text not null" },
   // watch-list.ts explains it.
   watched_teams: { columns: `team text collate "C" primary key, listed timestamptz not null` },
 };

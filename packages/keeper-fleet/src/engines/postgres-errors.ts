@@ -16,6 +16,12 @@ export const POOLER_ADVICE = "give its direct URL, or that of a pooler in sessio
 /** The first match counts. PgBouncer has one code, 08P01, for all its errors, so only their words differ. */
 // prettier-ignore
 const DIAGNOSES: readonly Diagnosis[] = [
+  { sign: /^ Unknown authenticationOk/, code: "permission-denied", advice: "let this user log in with a password or a certificate in its pg_hba.conf" },
+  { sign: /^ require_auth/, code: "permission-denied", advice: "check that the right server answers, and then its pg_hba.conf or require_auth" },
+  { sign: /^CERT_REVOKED|^\w*CRL|parse CRL/, code: "unavailable", advice: "check the server's certificate, and that sslcrl has a current list of each authority in PEM format" },
+  { sign: /alert protocol version|unsupported protocol|no protocols available/, code: "unavailable", advice: "check that it supports a version of TLS between ssl_min_protocol_version and ssl_max_protocol_version", dependsOnTls: true },
+  { sign: /^ERR_OSSL_.*(DECRYPT|PASSWORD|INTERRUPTED)/, code: "permission-denied", advice: "check sslpassword in its URL" },
+  { sign: /^(22023|42704|42601) .*(parameter|command-line|requires a value)/, code: "invalid-argument", advice: "check options in its URL, and PGOPTIONS, PGTZ, PGDATESTYLE and PGGEQO" },
   { sign: /^28000 .*pg_hba\.conf/, code: "permission-denied", advice: "check sslmode in its URL, and that pg_hba.conf admits this user from this machine", dependsOnTls: true },
   { sign: /^28000 .*certificate|alert.*(certificate|unknown ca)|ERR_OSSL_/, code: "permission-denied", advice: "check sslcert and sslkey in its URL, and that each file is in PEM format", dependsOnTls: true },
   { sign: /^(28000|08P01) .*(SSL|TLS|insecure)/, code: "permission-denied", advice: "it demands TLS, so set sslmode=verify-full in its URL", dependsOnTls: true },

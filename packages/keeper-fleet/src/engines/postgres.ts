@@ -37,11 +37,11 @@ export class Postgres implements Database {
   /** How the next connection logs in. It differs from the first choice of the URL only while a login is repeated. */
   #usesTls: boolean;
 
-  /** Checks only the form of the URL. The first query connects. */
+  /** Checks only the URL and the variables of `psql`. The first query connects. */
   constructor(url: string) {
     this.#url = new PostgresUrl(url);
     this.name = this.#url.name;
-    this.#usesTls = this.#url.attempts[0]!;
+    this.#usesTls = this.#url.tls.attempts[0]!;
     this.#pool = this.#openPool({
       max: CONNECTIONS_MAX,
       // This also limits the wait for a free connection. It borrows the length of a lease, but need not equal that.
@@ -68,7 +68,7 @@ export class Postgres implements Database {
         "failed-precondition",
         `${this.name} is behind a pooler in transaction mode: ${POOLER_ADVICE}`,
       );
-    return this.#url.warnings();
+    return this.#url.tls.warnings();
   }
 
   async query<Row>(text: string, values: readonly unknown[] = [], { isLease = false } = {}): Promise<Row[]> {
@@ -127,7 +127,7 @@ export class Postgres implements Database {
     try {
       return await use();
     } catch (first) {
-      if (this.#url.attempts.length === 1 || !isRefusedWay(first)) throw first;
+      if (this.#url.tls.attempts.length === 1 || !isRefusedWay(first)) throw first;
       this.#usesTls = !first.usedTls;
       this.#retryCount += 1;
       try {
@@ -139,7 +139,7 @@ export class Postgres implements Database {
       } finally {
         this.#retryCount -= 1;
         // One failed handshake must not leave later connections without TLS.
-        if (this.#retryCount === 0) this.#usesTls = this.#url.attempts[0]!;
+        if (this.#retryCount === 0) this.#usesTls = this.#url.tls.attempts[0]!;
       }
     }
   }
@@ -168,8 +168,6 @@ export class Postgres implements Database {
     const login = () => ({ url: this.#url, usesTls: this.#usesTls });
     const pool = new pg.Pool({
       ...config,
-      application_name: "lattice keeper",
-      keepAlive: true,
       idleTimeoutMillis: IDLE_CONNECTION_MS,
       Client: class extends PostgresConnection {
         constructor(options: pg.ClientConfig = {}) {

@@ -11,7 +11,7 @@ import { advice, LatticeError, reason, type Reason } from "@lattice/model";
 import { PREVIOUS_RELEASE, VERSION } from "@lattice/model/internal/version";
 import { MARK_LAG_MS_MAX, RETENTION_MS } from "../limits.ts";
 import { addTables } from "./additions.ts";
-import { getJson, type Database, type Engines } from "./engines.ts";
+import { getJson, type Bucket, type Database, type Engines } from "./engines.ts";
 import { advancePulse, MARK_KEY, writeMark, type Mark } from "./pulse.ts";
 import { CREATE_SCHEMA, SCHEMA_VERSION } from "./schema.ts";
 import { copyTerms } from "./terms.ts";
@@ -120,10 +120,7 @@ export async function prepareEngines(engines: Engines, keys: Preparation, nowMs:
     warnings.push(
       `${database.name} is from a backup that is over seven days old, so some teams may not load: restore a newer one within a week`,
     );
-  if (isBucketOlder)
-    warnings.push(
-      `${bucket.name} is older than the database: verify the keeper, so that members send again what it lacks`,
-    );
+  if (isBucketOlder) warnings.push(olderBucketText(bucket));
   if (isRetired)
     warnings.push("an earlier token.key is back, so its tokens are valid again, and all later ones are void");
   else if (hasNewTokenKey)
@@ -182,7 +179,12 @@ export async function durabilityWarnings(database: Database): Promise<string[]> 
   ];
 }
 
-async function catchUpBucket(engines: Engines): Promise<void> {
+export function olderBucketText({ name }: Bucket): string {
+  return `${name} is older than the database: verify the keeper, so that members send again what it lacks`;
+}
+
+/** Gives a bucket that has gone back in time what the database can give it. */
+export async function catchUpBucket(engines: Engines): Promise<void> {
   await copyTerms(engines);
   // It may have objects again that were deleted, so the search for those is due.
   await engines.database.query("update lattice.keeper set listed_ms = 0");

@@ -33,6 +33,8 @@ interface PrimaryWatchOptions {
   readonly database: Database;
   readonly clock: Clock;
   readonly log?: Log | undefined;
+  /** Called first in each check. Rejects if the database is not the keeper's. */
+  readonly checkDatabase?: () => Promise<void>;
   /** Called first after a change of the primary. The process must give up its teams. */
   readonly onChange?: () => void;
   /** Called last after such a change. `check` waits for it, and starts over if it has failed. */
@@ -68,6 +70,7 @@ export class PrimaryWatch {
    * Deals with any change of the primary, and resolves with its id. Rejects if this process must not use the server.
    */
   async check(): Promise<string> {
+    await this.#options.checkDatabase?.();
     const server = await this.#readServer();
     if (server.id === this.#primary?.id) {
       this.#primary = { ...this.#primary, isSynchronous: server.isSynchronous };

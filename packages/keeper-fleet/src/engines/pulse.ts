@@ -39,10 +39,15 @@ export async function readOverview(database: Database): Promise<Overview> {
 }
 
 /** Whether the database has lost a step of the pulse. `advancePulse` then deals with that. */
-export async function isPulseBehind({ database, bucket }: Engines): Promise<boolean> {
+export async function isPulseBehind(engines: Engines): Promise<boolean> {
+  return (await markIfAhead(engines)) !== undefined;
+}
+
+/** Returns the mark only if its pulse is higher than the database's. It is read first, so no race can put it ahead. */
+export async function markIfAhead({ database, bucket }: Engines): Promise<Mark | undefined> {
   const mark = await getJson<Mark>(bucket, MARK_KEY);
   const behind = await database.query("select from lattice.keeper where pulse < $1", [mark?.pulse]);
-  return behind.length > 0;
+  return behind.length > 0 ? mark : undefined;
 }
 
 /**
@@ -52,12 +57,7 @@ export async function isPulseBehind({ database, bucket }: Engines): Promise<bool
 export async function advancePulse(engines: Engines, nowMs: number): Promise<number> {
   const { database, bucket } = engines;
   const oldMark = await getJson<Mark>(bucket, MARK_KEY);
-  if (oldMark === undefined)
-    throw new LatticeError(
-      "corrupt",
-      `${bucket.name} has lost ${MARK_KEY}, and perhaps more: restore it, or restart a process and verify the keeper`,
-      { details: { engine: "bucket" } },
-    );
+  if (oldMark === undefined) throw lostMark(bucket);
 
   // The bucket has copies of the *terms*, which are the operator's decisions about customers. A restored database must
   // have them back before its pulse catches up, because nothing shows the gap afterwards.
@@ -77,6 +77,38 @@ export async function advancePulse(engines: Engines, nowMs: number): Promise<num
   );
   await writeMark(bucket, newMark!);
   return newMark!.pulse;
+}
+
+/**
+ * Deals with a restore as `advancePulse` does, but leaves the pulse as it is in both engines. The database may be a copy
+ * whose original still uses the bucket, and a higher mark would make that one look restored.
+ */
+export async function noteRestore(
+  engines: Engines,
+  nowMs: number,
+): Promise<{ pulse: number; isBehind: boolean }> {
+  const { database, bucket } = engines;
+  const mark = await getJson<Mark>(bucket, MARK_KEY);
+  if (mark === undefined) throw lostMark(bucket);
+
+  const [row] = await database.query<Pick<Mark, "pulse">>("select pulse from lattice.keeper");
+  const { pulse } = row!;
+  const isBehind = pulse < mark.pulse;
+  if (isBehind) {
+    await restoreTerms(engines);
+    const note = restoreNote({ fromMs: "pulse_ms", atMs: "$2::float8" });
+    await database.query(`update lattice.keeper set restored = ${note} where pulse < $1`, [
+      mark.pulse,
+      nowMs,
+    ]);
+  }
+  return { pulse, isBehind };
+}
+
+/** The code is that of an outage, because no team must count as damaged while the right bucket may still come back. */
+export function lostMark({ name }: Bucket): LatticeError {
+  const text = `${name} has lost ${MARK_KEY}, and perhaps all else: restore it, and verify the keeper`;
+  return new LatticeError("unavailable", text, { details: { engine: "bucket" } });
 }
 
 /**

@@ -18,7 +18,7 @@ import { readBars } from "../engines/bars.ts";
 import { readFileNotes, textOfNotes } from "../engines/file-notes.ts";
 import { chunksOf, getChunk } from "../engines/objects.ts";
 import { PrimaryWatch } from "../engines/primary-watch.ts";
-import { advancePulse, isPulseBehind, readOverview } from "../engines/pulse.ts";
+import { noteRestore, readOverview } from "../engines/pulse.ts";
 import { recordOf, recordsOf } from "../engines/records.ts";
 import { allTerms } from "../engines/terms.ts";
 import { loadTeam, readHead } from "../frames/load-team.ts";
@@ -34,7 +34,7 @@ interface ExportPorts extends MovePorts {
   readonly isBackup: boolean;
 }
 
-/** The result's `pulse` is the step that this export has taken before it read any team. */
+/** The result's `pulse` is that of the database before this export read any team. */
 export async function exportDirectory(
   target: string,
   ports: ExportPorts,
@@ -44,15 +44,15 @@ export async function exportDirectory(
   const disk = new KeeperDirectory({ directory: target, random: systemRandom });
 
   // The database may have gone back since a process last ran. The check notices a failover, and also adds the tables
-  // that are missing. Raising the *pulse*, a counter that the bucket has too, notices a restore.
+  // that are missing. The *pulse*, a counter that the bucket has too, shows a restore.
   const warnings: string[] = [];
   const log: Log = (level, message) => void (level === "warn" && warnings.push(message));
   await new PrimaryWatch({ database, clock, log }).check();
-  if (await isPulseBehind(ports))
+  const { pulse, isBehind } = await noteRestore(ports, clock.now());
+  if (isBehind)
     warnings.push(
       "the database is older than the bucket, so the export may lack writes: let the members sync",
     );
-  const pulse = await advancePulse(ports, clock.now());
   const { restored } = await readOverview(database);
   // With either file, the next keeper can warn members that it may lack the writes after a certain time. `BACKUP_FILE`
   // gives the time of this export, and `RESTORED_FILE` passes on an earlier restore of the fleet. A *sealed* file has a

@@ -64,7 +64,7 @@ const REPAIR_ADVICE = "start the old keeper, verify it until it is whole, and im
 export async function importDirectory(
   source: string,
   ports: MovePorts & { readonly isFinal: boolean },
-): Promise<MoveReport & { isBackup: boolean; warnings: string[] }> {
+): Promise<MoveReport & { isBackup: boolean; isSourceBackup: boolean; warnings: string[] }> {
   const { database, clock, isFinal } = ports;
   const unusable: TeamProblem[] = [];
   const records = readRecords(source, (team, why) =>
@@ -115,7 +115,7 @@ export async function importDirectory(
     warnings.push(
       "no process starts until an import has no problems: to go on without what has failed, make the import final",
     );
-  return { ...report, isBackup, warnings, problems };
+  return { ...report, isBackup, isSourceBackup, warnings, problems };
 }
 
 /** If the engines are ahead, their decisions about a customer stay. Returns a warning if the source has other ones. */

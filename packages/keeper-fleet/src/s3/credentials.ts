@@ -33,7 +33,7 @@ export class Credentials {
   readonly #signingKeys = new Map<string, ArrayBuffer>();
 
   constructor(keys: BucketKeys, renewKeys: RenewKeys | undefined) {
-    this.#keys = keys;
+    this.#keys = checked(keys);
     this.#renewKeys = renewKeys;
   }
 
@@ -55,7 +55,7 @@ export class Credentials {
   async #renewAfter({ why, diagnosis }: S3Failure): Promise<void> {
     if (this.#renewKeys === undefined) return;
     try {
-      this.#keys = await this.#renewKeys();
+      this.#keys = checked(await this.#renewKeys());
       this.#signingKeys.clear();
     } catch (error) {
       const advice = `${diagnosis.advice}; ${LatticeError.from(error).message}`;
@@ -75,4 +75,18 @@ export class Credentials {
     }).sign();
     return headers;
   }
+}
+
+/** These fields go into headers. The error for an invalid header would quote it, and requests would be repeated in vain. */
+function checked(keys: BucketKeys): BucketKeys {
+  const { accessKeyId, sessionToken = "", region = "" } = keys;
+  const rules = [
+    [/^[ -~]+$/.test(accessKeyId), "access key id: check AWS_ACCESS_KEY_ID"],
+    [/^[ -~]*$/.test(sessionToken), "session token: check AWS_SESSION_TOKEN"],
+    [/^[\w.-]*$/.test(region), "region: set AWS_REGION to a name like eu-west-1"],
+  ] as const;
+  const broken = rules.find(([holds]) => !holds);
+  if (broken !== undefined)
+    throw new LatticeError("invalid-argument", `the bucket has an invalid ${broken[1]}`);
+  return keys;
 }

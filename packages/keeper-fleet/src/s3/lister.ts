@@ -1,5 +1,6 @@
 /** Lists the keys of a bucket. Its first listing also finds out whether the URL's host or its path names the bucket. */
 import type { Bucket } from "../engines/engines.ts";
+import { EMPTY_PAGES_MAX, LISTING_KEYS_MAX } from "../limits.ts";
 import { checkPrefix, type Scope } from "./bucket-url.ts";
 import { parseListing } from "./listing.ts";
 import { withRetries } from "./retries.ts";
@@ -41,7 +42,7 @@ export class Lister {
   async #listIn(scope: Scope, range: Range): Promise<string[]> {
     checkPrefix(scope);
     const prefix = scope.prefix + range.prefix;
-    const query = new URLSearchParams({ "list-type": "2", prefix });
+    const query = new URLSearchParams({ "list-type": "2", "max-keys": String(LISTING_KEYS_MAX), prefix });
     if (range.after !== undefined) query.set("start-after", scope.prefix + range.after);
 
     const usedTokens = new Set<string>();
@@ -52,7 +53,8 @@ export class Lister {
       if (keys.some((key) => key === query.get("start-after"))) throw new S3Failure("its listing never ends");
       if (nextToken === undefined) return keys.map((key) => key.slice(scope.prefix.length));
 
-      if (usedTokens.has(nextToken)) throw new S3Failure("its listing never ends");
+      if (usedTokens.has(nextToken) || usedTokens.size === EMPTY_PAGES_MAX)
+        throw new S3Failure("its listing never ends");
       usedTokens.add(nextToken);
       query.set("continuation-token", nextToken);
     }

@@ -5,11 +5,12 @@
  * It needs neither conditional writes nor versions of objects, because some servers get those wrong.
  */
 import type { Bucket, GetOptions, PutOptions } from "../engines/engines.ts";
-import { BUCKET_WAIT_MS } from "../limits.ts";
+import { BUCKET_WAIT_MS, ERROR_BYTES_MAX, LISTING_BYTES_MAX, OBJECT_BYTES_MAX } from "../limits.ts";
 import { parseBucketUrl } from "./bucket-url.ts";
 import { checkChecksum, checksumHeaders, WrongBytes } from "./checksum.ts";
 import { Credentials, type BucketKeys, type RenewKeys, type S3Request } from "./credentials.ts";
 import { Lister } from "./lister.ts";
+import { readBody } from "./read-body.ts";
 import { withRetries } from "./retries.ts";
 import { S3Failure } from "./s3-failure.ts";
 
@@ -25,14 +26,14 @@ export class S3Bucket implements Bucket {
     this.name = `the bucket ${base}`;
     this.#url = base;
     this.#credentials = new Credentials(keys, renewKeys);
-    this.#lister = new Lister(scopes, (page) => this.#send({ method: "GET", url: page }));
+    this.#lister = new Lister(scopes, (page) => this.#send({ method: "GET", url: page }, LISTING_BYTES_MAX));
   }
 
   async get(key: string, { onMisread }: GetOptions = {}): Promise<Uint8Array | undefined> {
     let wasWrong = false;
     const bytes = await this.#retried(async () => {
       try {
-        return await this.#send({ method: "GET", url: `${this.#url}/${key}` });
+        return await this.#send({ method: "GET", url: `${this.#url}/${key}` }, OBJECT_BYTES_MAX);
       } catch (error) {
         wasWrong ||= error instanceof WrongBytes;
         if (await this.#isMissing(key, S3Failure.from(error))) return undefined;
@@ -76,14 +77,14 @@ export class S3Bucket implements Bucket {
     return this.#worded(withRetries(attempt));
   }
 
-  /** Resolves with the body of a successful answer. */
-  #send(request: S3Request): Promise<Uint8Array> {
+  /** Resolves with the body of a successful answer. That of a write or a deletion is empty, or is an error. */
+  #send(request: S3Request, bytesMax: number = ERROR_BYTES_MAX): Promise<Uint8Array> {
     const { method, url, body } = request;
     return this.#credentials.sendSigned(request, async (headers) => {
       const signal = AbortSignal.timeout(BUCKET_WAIT_MS);
       // A request is signed for its host, so a redirect is reported instead of followed.
       const response = await fetch(url, { method, headers, body, signal, redirect: "manual" });
-      const bytes = new Uint8Array(await response.arrayBuffer());
+      const bytes = await readBody(response, bytesMax);
       if (S3Failure.isIn(response, bytes)) throw S3Failure.ofAnswer(response, bytes);
       if (method === "GET") checkChecksum(response, bytes);
       return bytes;

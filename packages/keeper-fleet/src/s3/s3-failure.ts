@@ -1,5 +1,7 @@
 /** Why a request to an S3 server has failed, and what the operator can do about it. */
 import { LatticeError, type ErrorCode } from "@lattice/model";
+import { ERROR_BYTES_MAX } from "../limits.ts";
+import { rootOf, textOf } from "./xml.ts";
 
 interface Diagnosis {
   readonly code: ErrorCode;
@@ -60,6 +62,7 @@ const DIAGNOSIS_BY_STATUS: ReadonlyMap<number | undefined, Diagnosis> = new Map(
 const UNAVAILABLE: Diagnosis = { code: "unavailable", advice: "check its URL, and that its server runs" };
 
 export const NOT_LIKE_S3 = "it does not answer like S3";
+/** Only the first bytes are compared, because a web page or an error that was cut off is not valid XML. */
 const ERROR_PAGE = /^\s*(<[?!][^>]*>\s*)*<(Error|html)\b/i;
 
 export class S3Failure extends Error {
@@ -79,7 +82,7 @@ export class S3Failure extends Error {
   }
 
   static ofAnswer({ ok, status, headers }: Response, body: Uint8Array): S3Failure {
-    const s3Code = /<Code>(\w+)</.exec(new TextDecoder().decode(body))?.[1];
+    const s3Code = codeOf(body);
     // The header may also be a date, which counts as no pause.
     const retryAfterMs = 1_000 * (Number(headers.get("retry-after")) || 0);
     const why = s3Code ?? (ok ? NOT_LIKE_S3 : `status ${status}`);
@@ -99,7 +102,8 @@ export class S3Failure extends Error {
     this.why = why;
     this.status = status;
     this.retryAfterMs = retryAfterMs;
-    this.diagnosis = diagnosis ?? DIAGNOSIS_BY_S3_CODE[why] ?? DIAGNOSIS_BY_STATUS.get(status) ?? UNAVAILABLE;
+    const known = Object.hasOwn(DIAGNOSIS_BY_S3_CODE, why) ? DIAGNOSIS_BY_S3_CODE[why] : undefined;
+    this.diagnosis = diagnosis ?? known ?? DIAGNOSIS_BY_STATUS.get(status) ?? UNAVAILABLE;
   }
 
   /** The status alone does not show that, because a missing bucket has 404 too. */
@@ -113,4 +117,11 @@ export class S3Failure extends Error {
       details: { engine: "bucket" },
     });
   }
+}
+
+/** The code reaches the log, so it counts only if it is one short word. */
+function codeOf(body: Uint8Array): string | undefined {
+  const root = body.length > ERROR_BYTES_MAX ? undefined : rootOf(body);
+  const code = root?.name === "Error" ? textOf(root, "Code").trim() : "";
+  return /^\w{1,64}$/.test(code) ? code : undefined;
 }

@@ -51,6 +51,12 @@ export class Additions {
     const before = this.#registry.get(id);
     if (before?.grant.account !== grant.account || (before.isGuest === true && !isGuest))
       assertRoomForTeam(this.#registry.accountOf(grant), { isGuest });
+    // An empty team in its place would forget who was removed, and then replace the copy in the backup.
+    if (disk.isMissing?.(id) === true)
+      throw new LatticeError(
+        "unavailable",
+        "it has lost its copy of this team: ask its operator to restore it",
+      );
     if (this.#teams.diskRoomBytes <= 0)
       throw new LatticeError("resource-exhausted", "its disk is full: tell its operator");
     await this.#teams.close(id);

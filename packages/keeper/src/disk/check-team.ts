@@ -17,7 +17,7 @@ import {
   verifyLmdbStorage,
 } from "@lattice/storage";
 import { DEPOSITS_TABLE, TEAM_TABLES, type Checking } from "../keeper-disk.ts";
-import { CHUNK, DATABASE, GENERATIONS, INVENTORY_FILE, SEALED, SET_ASIDE } from "./layout.ts";
+import { CHUNK, DATABASE, EXPECTED, GENERATIONS, INVENTORY_FILE, SEALED, SET_ASIDE } from "./layout.ts";
 import { readSealed, writeSealed } from "./sealed-file.ts";
 
 export interface Damage {
@@ -34,6 +34,7 @@ export async function findDamage(directory: string, how: Checking): Promise<Dama
     if (
       SET_ASIDE.test(entry.name) ||
       entry.name === GENERATIONS ||
+      entry.name === EXPECTED ||
       (entry.name === "files" && !how.withFiles)
     )
       continue;

@@ -11,8 +11,9 @@ import { LatticeError, systemErrorName } from "@lattice/model";
 import { copyLmdbStorage } from "@lattice/storage";
 import { system } from "@lattice/system";
 import type { Backup } from "../keeper-disk.ts";
-import { GENERATION_COUNT } from "../limits.ts";
+import { GENERATION_COUNT, GENERATION_MS } from "../limits.ts";
 import { damageIn, findDamage } from "./check-team.ts";
+import { expectPresent, isExpected, isTeamMissing, missingTeams, removeExpected } from "./expected.ts";
 import {
   BACKUP_FILE,
   BARS_FILE,
@@ -24,7 +25,7 @@ import {
   RESTORED_FILE,
   SEALED,
   SET_ASIDE,
-  TEAM_NAME,
+  teamNamesIn,
   teamsIn,
   TERMS_FILE,
 } from "./layout.ts";
@@ -34,6 +35,8 @@ import { readSealed, writeSealed } from "./sealed-file.ts";
 /** A store computes its state again, locks end with their process, and a journal goes with its database. */
 const NOT_COPIED = /^state$|-lock$|-open$|\.(partial|journal|lock|sock)$|\.(new|salvaged)\.db$/;
 const GENERATION = /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}Z$/;
+/** Only root can read the `lost+found` of a disk that holds nothing but the backup. */
+const NOT_IN_GENERATION = /^lattice\.lock|\.partial$|^lost\+found$/;
 const PART_BYTES = 4 << 20;
 
 type Paths = Readonly<Record<"from" | "to" | "earlier", string>>;
@@ -106,6 +109,15 @@ export class DirectoryBackup implements BackupFolder {
     return this.spread(TERMS_FILE);
   }
 
+  noteTeams(failed: readonly string[]): Promise<void> {
+    const isKept = (id: string): boolean => isExpected(this.#from, id);
+    return this.#inTurn(async () => {
+      // The operator may have given up a team that the keeper has lost.
+      for (const id of missingTeams(this.#to)) if (!isKept(id)) await removeExpected(this.#to, id);
+      expectPresent(this.#to, failed.filter(isKept));
+    });
+  }
+
   noteComplete(sinceMs: number): Promise<void> {
     return this.#inTurn(async () => {
       await writeSealed(join(this.#to, BACKUP_FILE), { fromMs: sinceMs });
@@ -116,6 +128,7 @@ export class DirectoryBackup implements BackupFolder {
 
   async check(id: string, signal?: AbortSignal): Promise<string[]> {
     const directory = join(teamsIn(this.#to), id);
+    if (isTeamMissing(this.#to, id)) return [`${directory} is missing`];
     const found = await findDamage(directory, { withFiles: true, signal });
     return [
       ...found.map(({ text }) => `${text}, and generations may share it`),
@@ -124,8 +137,7 @@ export class DirectoryBackup implements BackupFolder {
   }
 
   async teams(): Promise<string[]> {
-    const teams = teamsIn(this.#to);
-    return existsSync(teams) ? readdirSync(teams).filter((name) => TEAM_NAME.test(name)) : [];
+    return teamNamesIn(teamsIn(this.#to));
   }
 
   refill(id: string): Promise<void> {
@@ -134,8 +146,10 @@ export class DirectoryBackup implements BackupFolder {
 
   remove(id: string): Promise<void> {
     return this.#inTurn(async () => {
-      for (const directory of backupsIn(this.#to))
+      for (const directory of backupsIn(this.#to)) {
+        await removeExpected(directory, id);
         await rm(join(teamsIn(directory), id), { recursive: true, force: true });
+      }
     });
   }
 
@@ -152,7 +166,7 @@ export class DirectoryBackup implements BackupFolder {
 
   async generationMs(): Promise<number> {
     const name = generationsIn(this.#to).at(-1);
-    return name === undefined ? 0 : Date.parse(name.replace(/-(\d\d)-(\d\d\.)/, ":$1:$2"));
+    return name === undefined ? 0 : timeOf(name);
   }
 
   addGeneration(nowMs: number): Promise<string> {
@@ -170,7 +184,7 @@ export class DirectoryBackup implements BackupFolder {
     await linkTree(this.#to, fresh);
     await system.renameInBackground(fresh, join(folder, name));
     await system.syncInBackground(folder);
-    for (const oldest of generationsIn(this.#to).slice(0, -GENERATION_COUNT)) {
+    for (const oldest of expiredOf(generationsIn(this.#to), timeOf(name))) {
       await rm(old, { recursive: true, force: true });
       await system.renameInBackground(join(folder, oldest), old);
     }
@@ -192,6 +206,23 @@ export function backupsIn(directory: string): string[] {
 function generationsIn(directory: string): string[] {
   const folder = join(directory, GENERATIONS);
   return (existsSync(folder) ? readdirSync(folder) : []).filter((name) => GENERATION.test(name)).sort();
+}
+
+/**
+ * The newest generations stay, and so does the first of each recent day. Otherwise an operator who repeats a backup,
+ * as after a failure, would lose the states of the last week. `names` are oldest first.
+ */
+function expiredOf(names: readonly string[], nowMs: number): string[] {
+  const dayOf = (name: string): number => Math.floor(timeOf(name) / GENERATION_MS);
+  return names.slice(0, -GENERATION_COUNT).filter((name, index) => {
+    const isFirstOfDay = index === 0 || dayOf(names[index - 1]!) !== dayOf(name);
+    const isRecent = nowMs - timeOf(name) < GENERATION_COUNT * GENERATION_MS;
+    return !(isFirstOfDay && isRecent);
+  });
+}
+
+function timeOf(generation: string): number {
+  return Date.parse(generation.replace(/-(\d\d)-(\d\d\.)/, ":$1:$2"));
 }
 
 async function copySealed(from: string, to: string): Promise<void> {
@@ -285,7 +316,7 @@ function isInUse(database: string): boolean {
 async function linkTree(from: string, to: string): Promise<void> {
   await mkdir(to, { recursive: true, mode: 0o700 });
   for (const entry of await readdir(from, { withFileTypes: true })) {
-    if (entry.name === GENERATIONS || /^lattice\.lock|\.partial$/.test(entry.name)) continue;
+    if (entry.name === GENERATIONS || NOT_IN_GENERATION.test(entry.name)) continue;
     await (entry.isDirectory() ? linkTree : linkOrCopy)(join(from, entry.name), join(to, entry.name));
   }
   await system.syncInBackground(to);

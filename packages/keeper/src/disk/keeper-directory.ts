@@ -7,7 +7,7 @@
  *     meta.db      its stores, receipts and the list of its files
  *     stores/      as on a node
  */
-import { existsSync, readdirSync, statfsSync } from "node:fs";
+import { existsSync, statfsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { DirectoryStorage } from "@lattice/files/directory";
@@ -35,17 +35,28 @@ import type { TeamRecord } from "../team-record.ts";
 import type { Bar } from "../team/bars.ts";
 import { findDamage, prepareRepair, removeSetAside } from "./check-team.ts";
 import { recoverCopies, type BackupFolder } from "./directory-backup.ts";
+import { diskError } from "./disk-error.ts";
+import {
+  addExpected,
+  expectPresent,
+  isTeamMissing,
+  missingTeams,
+  missingText,
+  removeExpected,
+} from "./expected.ts";
 import {
   BARS_FILE,
   CHUNK,
   INVENTORY_FILE,
   RECORD_FILE,
   storeIn,
-  TEAM_NAME,
+  teamNamesIn,
   teamsIn,
   TERMS_FILE,
 } from "./layout.ts";
 import { countChunks, findMissing } from "./missing-files.ts";
+import { MountGuard } from "./mount-guard.ts";
+import { ReadOnlyGuard } from "./read-only-guard.ts";
 import { noticeRestore } from "./restored.ts";
 import { readSealed, writeSealed } from "./sealed-file.ts";
 import { unshare } from "./unshare.ts";
@@ -57,6 +68,8 @@ export interface KeeperDirectoryOptions {
   readonly directory: string;
   /** Gets a copy of each team. Default: no backups. */
   readonly backup?: BackupFolder | undefined;
+  /** Whether the path still leads to the directory that the caller owns. Default: it does. */
+  readonly isInPlace?: (() => boolean) | undefined;
   readonly random: Random;
   /** Dates a restore. Default: that of the system. */
   readonly clock?: Clock | undefined;
@@ -67,6 +80,8 @@ export interface KeeperDirectoryOptions {
 export class KeeperDirectory implements KeeperDisk {
   readonly #options: KeeperDirectoryOptions;
   readonly #teams: string;
+  readonly #guard: MountGuard;
+  readonly #writes: ReadOnlyGuard;
 
   #free = { bytes: 0, atMs: -Infinity };
 
@@ -78,9 +93,12 @@ export class KeeperDirectory implements KeeperDisk {
     const { directory, backup, clock = systemClock, log } = options;
     this.#options = options;
     this.#teams = teamsIn(directory);
+    this.#guard = new MountGuard(directory, options.isInPlace);
+    this.#writes = new ReadOnlyGuard(directory);
     this.backup = backup;
     this.terms = this.#lasting(TERMS_FILE);
     recoverCopies(this.#teams);
+    expectPresent(directory);
     this.restored = noticeRestore(directory, clock.now(), log);
   }
 
@@ -92,16 +110,35 @@ export class KeeperDirectory implements KeeperDisk {
   }
 
   has(id: string): boolean {
-    return existsSync(join(this.#teams, id));
+    return existsSync(join(this.#teams, id)) || isTeamMissing(this.#options.directory, id);
+  }
+
+  isMissing(id: string): boolean {
+    return isTeamMissing(this.#options.directory, id) && this.loss() === undefined;
+  }
+
+  loss(): LatticeError | undefined {
+    return this.#guard.loss();
+  }
+
+  isReadOnly(): boolean {
+    return this.loss() === undefined && this.#writes.isReadOnly();
   }
 
   async write(record: TeamRecord): Promise<void> {
     const directory = join(this.#teams, record.id);
     const chunkCount = record.isOpen ? undefined : await countChunks(directory);
-    await writeSealed(join(directory, RECORD_FILE), { format: FORMAT, ...record, chunkCount });
+    this.#guard.assertInPlace();
+    await this.#writes.watch(
+      writeSealed(join(directory, RECORD_FILE), { format: FORMAT, ...record, chunkCount }),
+    );
+    // The first write has made the folder of teams, which the guard must learn.
+    this.#guard.assertInPlace();
+    addExpected(this.#options.directory, [record.id]);
   }
 
   open(id: string, onDamage: (error: LatticeError) => void): TeamDisk {
+    this.#guard.assertInPlace();
     const { random, log } = this.#options;
     const directory = join(this.#teams, id);
     const path = join(directory, INVENTORY_FILE);
@@ -128,6 +165,8 @@ export class KeeperDirectory implements KeeperDisk {
 
   async check(id: string, { repairs, ...how }: Checking & { repairs: boolean }): Promise<string[]> {
     const directory = join(this.#teams, id);
+    this.#guard.assertInPlace();
+    if (this.isMissing(id)) return [`${directory} is missing`];
     if (repairs) await unshare(directory);
     const missing = await findMissing(directory);
     const onMisread = (path: string): void => {
@@ -146,8 +185,10 @@ export class KeeperDirectory implements KeeperDisk {
 
   /** Every batch asks, so the answer may be a moment old. */
   freeBytes(): number {
-    if (performance.now() - this.#free.atMs >= FREE_BYTES_MS)
-      this.#free = { bytes: freeBytesIn(this.#options.directory), atMs: performance.now() };
+    if (performance.now() - this.#free.atMs >= FREE_BYTES_MS) {
+      const takesWrites = this.loss() === undefined && !this.#writes.isReadOnly();
+      this.#free = { bytes: takesWrites ? freeBytesIn(this.#options.directory) : 0, atMs: performance.now() };
+    }
     return this.#free.bytes;
   }
 
@@ -179,7 +220,9 @@ export class KeeperDirectory implements KeeperDisk {
         return (value?.["items"] ?? []) as Item[];
       },
       write: async (items, onSaved) => {
-        await writeSealed(path, { items });
+        this.#guard.assertInPlace();
+        await this.#writes.watch(writeSealed(path, { items }));
+        if (name === TERMS_FILE) addExpected(directory, [name]);
         onSaved?.();
         await this.backup
           ?.spread(name)
@@ -192,6 +235,8 @@ export class KeeperDirectory implements KeeperDisk {
 
   /** The rename comes first, so that a crash leaves no part of a team. */
   async remove(id: string): Promise<void> {
+    this.#guard.assertInPlace();
+    await removeExpected(this.#options.directory, id);
     const dropped = join(this.#teams, `${id}.dropped`);
     await system.renameInBackground(join(this.#teams, id), dropped).catch((error: unknown) => {
       if (systemErrorName(error) !== "ENOENT") throw error;
@@ -200,13 +245,16 @@ export class KeeperDirectory implements KeeperDisk {
   }
 }
 
-/** Can be called while the keeper runs. The records of open teams are then behind. */
+/** Can be called while the keeper runs. The records of open teams are then behind. A lost team counts as unusable. */
 export function readRecords(
   directory: string,
   onUnusable: (team: string, why: string) => void,
 ): TeamRecord[] {
   const teams = teamsIn(directory);
-  return namesIn(teams).flatMap((id) => {
+  const missing = new Set(missingTeams(directory));
+  for (const id of missing) onUnusable(id, missingText(directory, id));
+  return teamNamesIn(teams).flatMap((id) => {
+    if (missing.has(id)) return [];
     try {
       const { format, ...record } = (readSealed(join(teams, id, RECORD_FILE)).value ?? {
         format: FORMAT,
@@ -214,7 +262,7 @@ export function readRecords(
       if (format === FORMAT && record.id === id && isWhole(record)) return record;
       onUnusable(id, format === FORMAT ? "it is damaged" : "it needs a newer Lattice");
     } catch (error) {
-      onUnusable(id, systemErrorName(error) ?? "it is damaged");
+      onUnusable(id, systemErrorName(error) === undefined ? "it is damaged" : diskError(error).message);
     }
     return [];
   });
@@ -227,15 +275,6 @@ function isWhole({ grant, stores, passes, bytes }: TeamRecord): boolean {
     Number.isFinite(bytes) &&
     typeof grant.account === "string"
   );
-}
-
-function namesIn(teams: string): string[] {
-  try {
-    return readdirSync(teams).filter((name) => TEAM_NAME.test(name));
-  } catch (error) {
-    if (systemErrorName(error) === "ENOENT") return [];
-    throw error;
-  }
 }
 
 function freeBytesIn(directory: string): number {

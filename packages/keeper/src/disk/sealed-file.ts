@@ -1,5 +1,5 @@
 /** A JSON object with a checksum, and a spare copy beside it. Release 0.3 wrote records without either. */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { crc32, systemErrorName, utf8 } from "@lattice/model";
 import { replaceFile } from "./replace-file.ts";
 
@@ -19,6 +19,11 @@ export function readSealed(path: string): Sealed {
     value: isOlder ? first.value : sound?.value,
     isDamaged: !isOlder && [first, spare].some((each) => each?.isSound === false),
   };
+}
+
+/** Whether either copy is there, even a damaged one. */
+export function hasSealed(path: string): boolean {
+  return existsSync(path) || existsSync(spareOf(path));
 }
 
 /** Throws `disk-full`. A crash leaves the old value or the new one. */

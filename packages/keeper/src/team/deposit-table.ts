@@ -15,7 +15,7 @@ import {
 } from "@lattice/model";
 import type { Storage } from "@lattice/storage";
 import { DEPOSITS_TABLE } from "../keeper-disk.ts";
-import { FILE_EXTRA_BYTES } from "../limits.ts";
+import { ASKED_TOLERANCE_MS, FILE_EXTRA_BYTES } from "../limits.ts";
 
 export interface Deposit extends Reference {
   /** When a writer last asked for it. */
@@ -36,18 +36,8 @@ export class DepositTable {
     this.#storage = storage;
     this.#id = id;
     const lt = prefixEnd(id);
-    for (const [key, row] of storage.table(DEPOSITS_TABLE).range({ gte: id, ...(lt && { lt }) })) {
-      const [askedMs, unlistedMs] = JSON.parse(new TextDecoder().decode(row)) as [
-        number,
-        ...(number | null)[],
-      ];
-      this.#note({
-        file: decodeFileRef(key.slice(id.length)),
-        names: [],
-        askedMs,
-        unlistedMs: unlistedMs ?? undefined,
-      });
-    }
+    for (const [key, row] of storage.table(DEPOSITS_TABLE).range({ gte: id, ...(lt && { lt }) }))
+      this.#note({ file: decodeFileRef(key.slice(id.length)), names: [], ...decodeTimes(row) });
   }
 
   /** By `fileKeyOf`. It is another object after a file has come or gone, as `StoreHost.references` must be, but never a copy. */
@@ -72,6 +62,21 @@ export class DepositTable {
     const row = utf8(JSON.stringify([deposit.askedMs, deposit.unlistedMs]));
     this.#storage.transaction((table) => table(DEPOSITS_TABLE).put(this.#keyOf(deposit.file), row));
     this.#note(deposit);
+  }
+
+  /**
+   * Notes a writer's request to keep a file. Writers repeat it for all files that wait, until each has arrived. So a
+   * repetition stays in memory, because each upload would otherwise rewrite the rows of all the others.
+   */
+  noteRequest(file: FileRef, askedMs: number): void {
+    const row = this.#storage.table(DEPOSITS_TABLE).get(this.#keyOf(file));
+    const saved = row && decodeTimes(row);
+    const isRepeated =
+      saved !== undefined &&
+      saved.unlistedMs === undefined &&
+      Math.abs(askedMs - saved.askedMs) < ASKED_TOLERANCE_MS;
+    if (isRepeated) this.#note({ file, names: [], askedMs });
+    else this.put({ file, names: [], askedMs });
   }
 
   remove(file: FileRef): void {
@@ -116,6 +121,11 @@ export class DepositTable {
 /** What a file counts against the quota. */
 export function bytesOf({ size }: FileRef): number {
   return Number(size) + FILE_EXTRA_BYTES;
+}
+
+function decodeTimes(row: Uint8Array): Pick<Deposit, "askedMs" | "unlistedMs"> {
+  const [askedMs, unlistedMs] = JSON.parse(new TextDecoder().decode(row)) as [number, ...(number | null)[]];
+  return { askedMs, unlistedMs: unlistedMs ?? undefined };
 }
 
 function unlistedBytesOf(deposit: Deposit | undefined): number {

@@ -123,7 +123,7 @@ export class Deposits implements NodeFeature {
       this.#onUnfit = undefined;
       return false;
     }
-    table.put({ file, names: [], askedMs: this.#parts.clock.now() });
+    table.noteRequest(file, this.#parts.clock.now());
     this.#quota.setFileBytes(store.id, table.bytes, table.unlistedBytes);
     // The member may give up its copy after the answer.
     if (known === undefined || known.unlistedMs !== undefined) await table.flush();

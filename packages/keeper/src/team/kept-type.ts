@@ -12,6 +12,7 @@ const WITHOUT_KEYS: Cipher = {
   whenReady: refuse,
   seal: refuse,
   sealWhenReady: refuse,
+  sealIfReady: refuse,
   reseal: refuse,
   hideNames: refuse,
   open: () => undefined,

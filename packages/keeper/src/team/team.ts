@@ -303,7 +303,7 @@ export class Team {
           snapshotBytesMax: (store) => this.#quota.snapshotBytesMax(store),
         },
         openFiles: (host) => new NodeFiles(host, blobsOf, (store) => this.#deposits.hostOf(store)),
-        lastFeature: (parts) => {
+        extraFeatures: (parts) => {
           this.#parts = parts;
           this.#deposits = new Deposits(parts, {
             storage: inventory,

@@ -18,7 +18,13 @@ import { FakeClock } from "@lattice/testkit";
 import { expect, it } from "vitest";
 import { partOf } from "../../../../test/harness/part-of.ts";
 import { TEAM_TABLES } from "../../src/keeper-disk.ts";
-import { FILE_EXTRA_BYTES, FILE_GRACE_MS, SWEEP_MS, WRITE_LAG_MS } from "../../src/limits.ts";
+import {
+  ASKED_TOLERANCE_MS,
+  FILE_EXTRA_BYTES,
+  FILE_GRACE_MS,
+  SWEEP_MS,
+  WRITE_LAG_MS,
+} from "../../src/limits.ts";
 import { Registry } from "../../src/accounts/registry.ts";
 import { Deposits } from "../../src/team/deposits.ts";
 import { Quota } from "../../src/team/quota.ts";
@@ -237,6 +243,21 @@ it("counts an unlisted file again when a writer asks for it", async () => {
   expect(bytes()).toBe(0);
   await take();
   expect(bytes()).toBe(1_000 + FILE_EXTRA_BYTES);
+});
+
+it("saves a repeated request only after a while, but goes by it at once", async () => {
+  const { take, follow, tickAfter, bytes, clock, storage } = newKeeper();
+  const savedMs = (): number => new DepositTable(storage, ID).files.get(fileKeyOf(FILE))!.askedMs;
+  const firstMs = clock.now();
+  await take();
+  follow({ listedMs: 1 });
+  clock.jump(ASKED_TOLERANCE_MS - 1);
+  await take();
+  await tickAfter(0);
+  expect([savedMs(), bytes()]).toEqual([firstMs, 1_000 + FILE_EXTRA_BYTES]);
+  clock.jump(1);
+  await take();
+  expect(savedMs()).toBe(firstMs + ASKED_TOLERANCE_MS);
 });
 
 it("a table of deposits has the files of its own store, in a new map whenever one comes or goes", async () => {

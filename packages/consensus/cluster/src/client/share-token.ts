@@ -1,7 +1,15 @@
 /** Decides whether the token from one member may be sent to another that it has reported. */
 import { BlockList, isIP } from "node:net";
 import { isTls, type ClientTls } from "./connection.ts";
-import { endpointText, type Endpoint } from "./endpoint.ts";
+import { endpointText, parseEndpoint, type Endpoint } from "./endpoint.ts";
+
+/** Whether a client that logs in at the `given` endpoints may also send its password to a `reported` one. */
+export function mayLogInAt(
+  reported: string,
+  { endpoints: given, tls }: { readonly endpoints: readonly string[]; readonly tls?: ClientTls | undefined },
+): boolean {
+  return given.some((from) => mayShareToken(parseEndpoint(from), parseEndpoint(reported), tls));
+}
 
 export function mayShareToken(from: Endpoint, to: Endpoint, tls: ClientTls | undefined): boolean {
   if (isTls(from, tls) && !isTls(to, tls)) return false;

@@ -32,7 +32,7 @@ function requireType(row: StoreRow, types: StoreTypes): void {
   if (known.schema < schema) {
     throw new LatticeError(
       "failed-precondition",
-      `the store "${name}" needs schema ${schema} of ${type}, and this member knows schema ${known.schema}: start it with a later ` +
+      `the store "${name}" needs version ${schema} of ${type}, and this member knows version ${known.schema}: start it with a later ` +
         `module (--types)`,
     );
   }

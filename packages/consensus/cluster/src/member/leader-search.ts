@@ -1,6 +1,7 @@
 /** Tells the administrator what to do if a cluster has had no leader for long. */
 import type { EntryId, MemberId } from "@lattice/raft";
 import type { MonotonicClock } from "@lattice/raft-node";
+import type { Founding } from "../founding/founding.ts";
 import { LEADERLESS_TIMEOUTS } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
 import type { MemberMoves } from "../moves/member-moves.ts";
@@ -15,6 +16,7 @@ export interface LeaderSearchOptions {
   /** The members that this one is connected to. */
   readonly connected: () => readonly MemberId[];
   readonly moves: Pick<MemberMoves, "advice" | "isRefused" | "listFlag">;
+  readonly founding: Pick<Founding, "advice">;
   /** The end of this member's log. */
   readonly last: () => EntryId;
   readonly clock: MonotonicClock;
@@ -59,7 +61,8 @@ export class LeaderSearch {
   }
 
   #why(): string {
-    const { machine, members, connected, self, moves } = this.#options;
+    const { machine, members, connected, self, moves, founding } = this.#options;
+    if (founding.advice !== undefined) return `: ${founding.advice}`;
     // The majority is not lost if it has answered.
     if (moves.isRefused) return `: ${moves.advice}`;
     if (moves.advice !== undefined) return `: ${moves.advice}; ${this.#lastResort()}`;

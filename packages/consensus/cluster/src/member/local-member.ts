@@ -2,6 +2,7 @@
 import { LatticeError } from "@lattice/model";
 import { isMember, NOBODY, type MemberId, type Term } from "@lattice/raft";
 import type { RaftNodeStatus } from "@lattice/raft-node";
+import { holdsLog } from "../disk/lost-log.ts";
 import type { BatchChanges } from "../machine/batch-parts.ts";
 import type { MemberRow } from "../machine/member-rows.ts";
 import { serveDescription } from "./membership/cluster-description.ts";
@@ -15,8 +16,8 @@ export class LocalMember {
   /** Must be called right after the node has started, before it receives anything. */
   constructor(options: Omit<MemberPartsOptions, "signal">) {
     this.parts = createMemberParts({ ...options, signal: this.#closing.signal });
-    const { machine, node } = this.parts;
-    serveDescription(node.network, machine);
+    const { machine, node, founding } = this.parts;
+    serveDescription(node.network, machine, founding);
     machine.listener = { applied: (changes) => this.#applied(changes), replaced: () => this.#replaced() };
     rememberMembers(this.parts);
     const { leader, term } = node.status();
@@ -105,15 +106,21 @@ export class LocalMember {
   }
 }
 
-/** Keeps the addresses of the members in `cluster.json`, so that a member without a state knows whom to ask. */
+/**
+ * Keeps the addresses of the members in `cluster.json`, so that a member without a state knows whom to ask. It also
+ * records there that the member has a log.
+ */
 function rememberMembers({ id, machine, members, dataDirectory, log }: MemberParts): void {
   const { rows } = members;
   const asOf = machine.applied.index;
-  if (!isMember(machine.membership, id) || rows.length === 0) return;
   try {
     const file = readMemberFile(dataDirectory);
-    if (file === undefined || asOf < file.known.asOf || textOf(rows) === textOf(file.known.rows)) return;
-    writeMemberFile(dataDirectory, { ...file, known: { asOf, rows } });
+    if (file?.memberId !== id) return;
+    const areCurrent = isMember(machine.membership, id) && rows.length > 0 && asOf >= file.known.asOf;
+    const known = areCurrent && textOf(rows) !== textOf(file.known.rows) ? { asOf, rows } : file.known;
+    const hasLog = file.hasLog === true || holdsLog(dataDirectory);
+    if (known !== file.known || hasLog !== file.hasLog)
+      writeMemberFile(dataDirectory, { ...file, known, hasLog });
   } catch (error) {
     log("warn", `cannot save the addresses of the members: ${LatticeError.from(error).message}`);
   }

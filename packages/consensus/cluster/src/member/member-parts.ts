@@ -6,6 +6,8 @@ import type { PeerTraffic } from "@lattice/raft-net";
 import type { MonotonicClock, RaftNode } from "@lattice/raft-node";
 import { AuthGate } from "../auth/auth-gate.ts";
 import type { JwtTokens } from "../auth/jwt-tokens.ts";
+import { Founding } from "../founding/founding.ts";
+import { NEVER_WAITED } from "../founding/standing.ts";
 import type { MemberCounts } from "../http/metrics/member-counts.ts";
 import { NO_LEADER_TIMEOUTS, WATCHES_PER_CALL } from "../limits.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
@@ -26,7 +28,7 @@ import { Leadership } from "./leadership.ts";
 import type { LimitReports } from "../warnings/limit-reports.ts";
 import { MemberChanger } from "./membership/member-changes.ts";
 import { MembershipRefresh } from "./membership/membership-refresh.ts";
-import type { KnownMembers } from "./start/member-file.ts";
+import type { KnownMembers, Standing } from "./start/member-file.ts";
 import { MemberLeases } from "./member-leases.ts";
 import { MemberList } from "./membership/member-list.ts";
 import { openStoreHost } from "./start/open-store-host.ts";
@@ -42,6 +44,7 @@ export interface MemberPartsOptions {
   readonly name: string;
   /** The members that the data directory names. */
   readonly known: KnownMembers;
+  readonly standing: Standing | undefined;
   /** The options that this member was started with. */
   readonly startOptions: ClusterMemberOptions;
   readonly machine: EtcdMachine;
@@ -72,6 +75,7 @@ export interface MemberPartsOptions {
 
 export interface MemberParts extends MemberPartsOptions {
   readonly leadership: Leadership;
+  readonly founding: Founding;
   readonly members: MemberList;
   readonly port: RaftMemberPort;
   readonly changer: MemberChanger;
@@ -93,22 +97,32 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
   const { id: self, clusterId, known, machine, node, clock, signal, log } = options;
   const { electionTimeoutMs, requestTimeoutMs, dataDirectory: directory, quotaBytes, connected } = options;
   const { met } = options.limitReports;
+  const fail = options.damages.report;
   machine.auth.tokens.onFull = () => met("tokens");
   machine.sessions.onForgotten = () => met("sessions");
   const headerWriter = new HeaderWriter({ clusterId, memberId: self });
   const leadership = new Leadership({ self, node, machine, clock });
-  const members = new MemberList({ self, machine, known, network: node.network });
+  const founding = new Founding({
+    ...{ self, rows: known.rows, network: node.network, clock, log, signal },
+    startOptions: options.startOptions,
+    standing: options.standing ?? NEVER_WAITED,
+    opened: () => members.changed(),
+    fail,
+  });
+  const mayConnect = (): boolean => founding.isOpen;
+  const members: MemberList = new MemberList({ self, machine, known, network: node.network, mayConnect });
   const port = new RaftMemberPort({
     node,
     machine,
     leadership,
     members,
+    founding,
     headerWriter,
     counts: options.counts,
     onFull: () => met("queued-requests"),
   });
   const leaderCalls = new LeaderCalls({ self, node, clock, timeoutMs: requestTimeoutMs });
-  const space = new SpaceMonitor({ self, directory, machine, quotaBytes, port, log });
+  const space = new SpaceMonitor({ self, directory, machine, quotaBytes, port, log, fail });
   const appliedWaiters = new AppliedWaiters();
   const gate = new AuthGate({
     auth: machine.auth,
@@ -133,11 +147,11 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
     everyMs: electionTimeoutMs,
     changer,
     isPaused: () => node.status().state === "paused",
-    fail: options.damages.report,
+    fail,
   });
   return {
     ...options,
-    ...{ leadership, members, port, changer, space, appliedWaiters, gate, headerWriter },
+    ...{ leadership, founding, members, port, changer, space, appliedWaiters, gate, headerWriter },
     leases: new MemberLeases({
       ...shared,
       clock: node.awakeClock,
@@ -145,7 +159,15 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
       electionTimeoutMs,
       requestTimeoutMs,
     }),
-    stores: openStoreHost({ ...shared, clusterId, members, space, gate, onFull: () => met("store-writes") }),
+    stores: openStoreHost({
+      ...shared,
+      clusterId,
+      members,
+      space,
+      gate,
+      wanted: options.startOptions.stores ?? {},
+      onFull: () => met("store-writes"),
+    }),
     sweeper: new CompactionSweeper({ ...shared, signal }),
     hub: new WatchHub(new KeyHistory(machine), machine.revision, {
       watchersMax: WATCHES_PER_CALL * options.clientLimits.callsMax,
@@ -156,7 +178,7 @@ export function createMemberParts(options: MemberPartsOptions): MemberParts {
       after: (ms, callback) => clock.after(ms, callback),
     }),
     leaderSearch: new LeaderSearch({
-      ...{ self, electionTimeoutMs, machine, members, connected, moves, clock, log },
+      ...{ self, electionTimeoutMs, machine, members, connected, moves, founding, clock, log },
       last: () => node.status().last,
     }),
     membershipRefresh: new MembershipRefresh({

@@ -2,6 +2,7 @@
 import { EtcdError, type etcdserverpb } from "@lattice/etcd-proto";
 import type { CallContext } from "@lattice/grpc-front";
 import { reasonOf, type RaftNode } from "@lattice/raft-node";
+import type { Founding } from "../founding/founding.ts";
 import type { MemberCounts } from "../http/metrics/member-counts.ts";
 import { isRefusedDuringImport, stillImporting } from "../import/target/import-errors.ts";
 import type { EtcdMachine } from "../machine/etcd-machine.ts";
@@ -18,6 +19,7 @@ export interface RaftMemberPortOptions {
   readonly machine: Pick<EtcdMachine, "revision" | "isImporting">;
   readonly leadership: Leadership;
   readonly members: MemberList;
+  readonly founding: Pick<Founding, "isFounded">;
   readonly headerWriter: HeaderWriter;
   readonly counts: MemberCounts;
   /** A request was refused because too many wait. */
@@ -60,7 +62,9 @@ export class RaftMemberPort implements MemberPort {
   }
 
   caughtUp(): Promise<void> | undefined {
-    return this.#options.node.caughtUp()?.catch(throwEtcdError);
+    const { node, founding } = this.#options;
+    // The empty state of a member that waits may stand in for a lost one, so even stale reads need a leader.
+    return (founding.isFounded ? node.caughtUp() : node.readBarrier())?.catch(throwEtcdError);
   }
 
   header(revision = this.#options.machine.revision): etcdserverpb.ResponseHeader {

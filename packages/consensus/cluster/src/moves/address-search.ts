@@ -46,7 +46,7 @@ export class AddressSearch {
   async round(move: Move | undefined): Promise<void> {
     const isMoving = move !== undefined;
     const { self, members, listed, probe } = this.#options;
-    const probed = await probe.ask(listed);
+    const probed = await probe.ask([...new Set([...listed, ...this.#recordedWithTls(move)])]);
     this.#failures = probed.failures;
     const { recorded } = members;
     const newer = probed.answers.filter(
@@ -67,6 +67,16 @@ export class AddressSearch {
     members.redirect(this.#elsewhere.filter((each) => mayRedirect || isKept(each)));
   }
 
+  /**
+   * If this member has only turned on TLS, the others may have done the same, so it needs no list to find them. That
+   * happens after a restore, which records `http` for an address without a scheme.
+   */
+  #recordedWithTls(move: Move | undefined): string[] {
+    if (move === undefined || !shareUrl(withTls(move.from), move.to)) return [];
+    const { self, members } = this.#options;
+    return withTls(members.recorded.filter(({ id }) => id !== self).flatMap(({ peerUrls }) => peerUrls));
+  }
+
   /** The recorded address may lead to this process after all, or the original may be back. */
   async #hasLeftRecordedAddress(): Promise<boolean> {
     const { self, members, probe } = this.#options;
@@ -85,4 +95,8 @@ export class AddressSearch {
     if (connected().includes(id) && members.redirectOf(id) === undefined) return undefined;
     return { id, from: peerUrls, to };
   }
+}
+
+function withTls(urls: readonly string[]): string[] {
+  return urls.map((url) => url.replace(/^http:/, "https:"));
 }

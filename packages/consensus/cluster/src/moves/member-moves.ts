@@ -2,7 +2,7 @@
  * Lets members continue at new peer addresses. Members have no keys, so a copy of a directory looks like its original,
  * and only the original's silence distinguishes a move from a copy.
  *
- *  1. A moved member does not start while it answers at its recorded address (`move.ts`).
+ *  1. A directory whose member answers at its recorded address is a copy, and never starts again (`move.ts`).
  *  2. A member without a leader asks the addresses in its options, and learns the committed rows from the answers.
  *  3. Only a moved member dials an unrecorded address, and only for a member that is silent at its recorded ones
  *     (`address-search.ts`).
@@ -115,6 +115,7 @@ export class MemberMoves {
       // The others may have recorded an address that this member never applied. Later changes are an operator's.
       if (!hasHadLeader && !leadership.hasLeader) await this.#noticeMove();
       if (this.#move !== undefined && !signal.aborted) await this.#settle(this.#move);
+      if (leadership.hasLeader) this.#copies.reset();
       hasHadLeader ||= leadership.hasLeader;
       await pause(clock, everyMs);
     }

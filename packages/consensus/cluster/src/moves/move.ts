@@ -4,6 +4,8 @@ import { parsePeerUrl, shareAddress } from "../member/membership/peer-url.ts";
 import type { ClusterMemberOptions } from "../member/options.ts";
 import { advertisedUrls } from "../member/start/claim-directory.ts";
 import { readMemberFile } from "../member/start/member-file.ts";
+import { barStarts, readRecovery } from "../recovery/recovery-file.ts";
+import { COPY_ADVICE, copyError } from "../repair/still-answers.ts";
 import { canonicalHost } from "../url-host.ts";
 import { AddressProbe } from "./address-probe.ts";
 
@@ -26,23 +28,26 @@ export async function findMove(
 }
 
 /**
- * Rejects with `failed-precondition` if the member has moved, but still answers at its recorded address. Call it before
- * the member listens, because that address may lead to this process.
+ * Rejects with `failed-precondition` if the member still answers at its recorded address. Call it before the member
+ * listens, because that address may lead to this process.
  */
 export async function refuseCopy(options: ClusterMemberOptions): Promise<void> {
-  const file = readMemberFile(options.dataDirectory);
+  const { dataDirectory, peer, forcesNewCluster } = options;
+  const file = readMemberFile(dataDirectory);
+  if (file === undefined) return;
+  if (readRecovery(dataDirectory)?.stage === "copy" && forcesNewCluster !== true)
+    throw copyError(dataDirectory);
   // The copy of a cluster of one has nobody to mislead.
-  if (file === undefined || file.known.rows.length < 2) return;
-  const own = file.known.rows.find(({ id }) => id === file.memberId);
-  const move = await findMove(options, own?.peerUrls ?? []);
-  if (move === undefined) return;
-  const url = await new AddressProbe(file.clusterId, options.peer.tls).find(file.memberId, move.from);
+  if (file.known.rows.length < 2) return;
+  const recorded = file.known.rows.find(({ id }) => id === file.memberId)?.peerUrls ?? [];
+  const url = await new AddressProbe(file.clusterId, peer.tls).find(file.memberId, recorded);
   if (url === undefined) return;
+  // A supervisor restarts this process until the original stops for a moment.
+  barStarts(dataDirectory, "copy");
   throw new LatticeError(
     "failed-precondition",
-    `member "${file.name}" still answers at ${url}, so ${options.dataDirectory} is a copy, or is from an earlier ` +
-      `cluster with the same addresses and token: to move the member, stop it there first; ` +
-      `for a new member, use "lattice cluster member add" and an empty directory`,
+    `member "${file.name}" still answers at ${url}, so ${dataDirectory} is a copy, or is from an earlier ` +
+      `cluster with the same addresses and token: ${COPY_ADVICE}`,
   );
 }
 

@@ -6,6 +6,7 @@
  */
 import { statfs } from "node:fs/promises";
 import { etcdserverpb, EtcdError } from "@lattice/etcd-proto";
+import { LatticeError } from "@lattice/model";
 import type { MemberId } from "@lattice/raft";
 import { DISK_RESERVE_BYTES, DISK_WATCH_MS } from "../limits.ts";
 import { roomAdvice } from "../repair/room-advice.ts";
@@ -22,6 +23,8 @@ export interface SpaceMonitorOptions {
   readonly quotaBytes: number;
   readonly port: Pick<RaftMemberPort, "proposeOwn">;
   readonly log: Log;
+  /** Ends this member. */
+  readonly fail: (error: LatticeError) => void;
   /** The alarm is raised if fewer bytes are free. Default: `DISK_RESERVE_BYTES`. */
   readonly reserveBytes?: number | undefined;
 }
@@ -90,8 +93,13 @@ export class SpaceMonitor {
 
   /** Measures disk and state, and raises or disarms the alarm. */
   async poll(): Promise<void> {
-    const { directory } = this.#options;
-    this.size.measure();
+    const { directory, fail } = this.#options;
+    try {
+      this.size.measure();
+    } catch (error) {
+      // Nobody awaits a poll, so an error would crash the process before it marks a lost directory.
+      return fail(LatticeError.from(error));
+    }
     const free = (await freeBytes(directory)) ?? Infinity;
     if (this.#isProposing) return;
     if (this.#isRaised) {

@@ -7,6 +7,8 @@ import { LatticeError } from "@lattice/model";
 import { isMember, membersOf, type MemberId, type Persisted } from "@lattice/raft";
 import { openRaftLog } from "@lattice/raft-log";
 import { forceSoleVoter } from "@lattice/raft-node";
+import { lostDirectoryError } from "../disk/lost-directory.ts";
+import { forgottenClusterError } from "../founding/forgotten-cluster.ts";
 import { ASK_MS } from "../limits.ts";
 import { encodeMember, type MemberRow } from "../machine/member-rows.ts";
 import { encodeRequest, RequestKind } from "../machine/request.ts";
@@ -20,10 +22,9 @@ import { listFlagOf, withListedUrls } from "../moves/listed-urls.ts";
 import { setStateAside } from "../repair/damaged-state.ts";
 import { outvotedError } from "../repair/other-history.ts";
 import { replaceDamaged } from "../repair/replace-damaged.ts";
-import { copyError } from "../repair/still-answers.ts";
 import { listenForCallers } from "./callers.ts";
 import { leftBehindError } from "./left-behind.ts";
-import { readRecovery, writeRecovery, type Recovery } from "./recovery-file.ts";
+import { readRecovery, removeRecovery, writeRecovery, type Recovery } from "./recovery-file.ts";
 
 const ELSEWHERE = "use another member, or restore a snapshot";
 
@@ -32,15 +33,25 @@ export async function loadOrRecoverIdentity(options: ClusterMemberOptions): Prom
   const { dataDirectory, forcesNewCluster = false, log } = options;
   const recovery = readRecovery(dataDirectory);
   if (recovery === undefined && !forcesNewCluster) return loadIdentity(options);
-  if (readMemberFile(dataDirectory) === undefined) {
+  const file = readMemberFile(dataDirectory);
+  if (recovery?.stage === "lost" && !forcesNewCluster) {
+    // The mark prevents only a new cluster. Data that was put back beside it, or a join, makes none.
+    if (file === undefined && options.join === undefined) throw lostDirectoryError(dataDirectory);
+    const identity = await loadIdentity(options);
+    removeRecovery(dataDirectory);
+    return identity;
+  }
+  if (file === undefined) {
     throw forcesNewCluster
       ? unusable(
           `${dataDirectory} holds no member: check the directory, or remove the flag to start a new member`,
         )
       : new LatticeError("failed-precondition", `${dataDirectory} holds parts of a former member: empty it`);
   }
+  if (file.standing?.isFounded === false && forcesNewCluster)
+    throw unusable(`${dataDirectory} has none of the cluster's data: ${ELSEWHERE}`);
+  if (recovery?.stage === "forgotten" && !forcesNewCluster) throw forgottenClusterError(dataDirectory);
   if (recovery?.stage === "left-behind" && !forcesNewCluster) throw leftBehindError();
-  if (recovery?.stage === "copy" && !forcesNewCluster) throw copyError(dataDirectory);
   // The initial members no longer describe this cluster.
   const identity = await loadIdentity({ ...options, initial: undefined });
   if (recovery?.stage === "outvoted" && !forcesNewCluster) throw outvotedError(identity.memberId);

@@ -20,6 +20,10 @@ const STAGES = [
   "outvoted",
   // The member runs in another process. This directory starts only with the flag.
   "copy",
+  // It has founded a cluster of one in the place of a larger one. It starts only with the flag.
+  "forgotten",
+  // The member's directory has vanished from this path. Only a member that joins starts here.
+  "lost",
 ] as const;
 
 export interface Recovery {
@@ -50,12 +54,19 @@ export function readRecovery(directory: string): Recovery | undefined {
 /** For a member that the old cluster replaces. It has never run alone, so it has left nobody behind. */
 export function abandonRecovery(directory: string): void {
   if (readRecovery(directory)?.stage !== "begun") return;
+  removeRecovery(directory);
+}
+
+export function removeRecovery(directory: string): void {
   rmSync(join(directory, NAME));
   system.sync(directory);
 }
 
 /** From now on, this member starts only with the flag. */
-export function barStarts(directory: string, stage: "left-behind" | "outvoted" | "copy"): void {
+export function barStarts(
+  directory: string,
+  stage: Exclude<Recovery["stage"], "begun" | "done" | "over">,
+): void {
   try {
     writeRecovery(directory, { stage, former: readRecovery(directory)?.former ?? [] });
   } catch {

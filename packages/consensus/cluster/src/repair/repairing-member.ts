@@ -9,6 +9,7 @@ import { LatticeError } from "@lattice/model";
 import type { MemberId } from "@lattice/raft";
 import { historyFaultOf, systemMonotonicClock as clock } from "@lattice/raft-node";
 import type { ClaimedDirectory } from "@lattice/storage";
+import { isInPlace, lostDirectoryError, markAsLost, watchDirectory } from "../disk/lost-directory.ts";
 import { DAMAGES_MAX, DAMAGES_MS } from "../limits.ts";
 import { loadIdentity, type MemberIdentity } from "../member/start/claim-directory.ts";
 import { openMachine } from "../member/start/open-machine.ts";
@@ -46,7 +47,7 @@ export class RepairingMember implements ClusterMember {
   static async start(options: ClusterMemberOptions & Timing, lock: ClaimedDirectory): Promise<ClusterMember> {
     const member = new RepairingMember(options, lock);
     member.#current = await member.#start(undefined);
-    member.#ended = member.#supervise().finally(() => lock.release());
+    member.#ended = member.#superviseInPlace().finally(() => lock.release());
     return member;
   }
 
@@ -91,6 +92,17 @@ export class RepairingMember implements ClusterMember {
     return this.stop();
   }
 
+  /** Never rejects. A lost directory is the cause of whatever else has ended the member. */
+  async #superviseInPlace(): Promise<Ended> {
+    const { dataDirectory } = this.#options;
+    const error = lostDirectoryError(dataDirectory);
+    using _ = watchDirectory(this.#lock, clock, () => this.#damages.report(error));
+    const ended = await this.#supervise();
+    if (isInPlace(this.#lock)) return ended;
+    markAsLost(dataDirectory);
+    return ended.reason === "failed" ? { reason: "failed", message: error.message, error } : ended;
+  }
+
   /** Never rejects. */
   async #supervise(): Promise<Ended> {
     const { client, peer, log } = this.#options;
@@ -106,7 +118,7 @@ export class RepairingMember implements ClusterMember {
       this.#next = next.promise;
       try {
         const ended = await this.#current.ended;
-        if (ended.error?.code !== "corrupt" || signal.aborted) return ended;
+        if (ended.error?.code !== "corrupt" || signal.aborted || !isInPlace(this.#lock)) return ended;
         this.#current = await this.#startAfter(ended.error);
         if (signal.aborted) await this.#current.stop();
         next.resolve(true);
@@ -137,6 +149,8 @@ export class RepairingMember implements ClusterMember {
     const damages = this.#damages;
     using _ = keepProcessAlive();
     for (let damage = known; ;) {
+      // A repair in another directory would begin from nothing, or change that directory's data.
+      if (!isInPlace(this.#lock)) throw lostDirectoryError(options.dataDirectory);
       const aside = damage && { damage, kept: this.#setAside(damage) };
       const identity = await this.#soundIdentity();
       let machine: TimedMachine | undefined;

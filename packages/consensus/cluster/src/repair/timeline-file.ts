@@ -8,7 +8,7 @@ import { system } from "@lattice/system";
 
 const NAME = "timelines";
 
-export function timelineFile(logDirectory: string): TimelineFile {
+export function timelineFile(logDirectory: string, isInPlace: () => boolean = () => true): TimelineFile {
   const path = join(logDirectory, NAME);
   return {
     read: () =>
@@ -17,6 +17,8 @@ export function timelineFile(logDirectory: string): TimelineFile {
         return undefined;
       }),
     async write(bytes) {
+      // Newer timelines would hide that an old copy has replaced the directory.
+      if (!isInPlace()) throw new LatticeError("failed-precondition", `${logDirectory} was replaced`);
       await writeFile(`${path}.new`, bytes, { mode: 0o600, flush: true });
       await system.renameInBackground(`${path}.new`, path);
       await syncInBackground(logDirectory);

@@ -26,7 +26,7 @@ export interface MemberPort {
   readBarrier(call?: CallContext): Promise<void>;
   /**
    * Resolves when the state includes all writes that this member has answered. A read without a barrier calls it.
-   * Returns undefined unless such a write waits behind a long request.
+   * Returns undefined unless such a write waits behind a long request, or the cluster is not founded yet.
    */
   caughtUp(): Promise<void> | undefined;
   /** Default: the current revision of the keys. */

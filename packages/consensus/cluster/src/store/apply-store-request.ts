@@ -71,7 +71,8 @@ function apply(batch: StoreBatch, request: StoreOp): StoreOutcome {
   if (row === undefined) return { kind: "no-such-store" };
   if (!isNext(table, { row, request })) return { kind: "overtaken", seq: row.seq };
   const type = types.get(row.type);
-  if (type === undefined || request.schema > type.schema) throw unknownType(row, request.schema);
+  if (type === undefined || request.schema > type.schema)
+    throw unknownType(row, { schema: request.schema, isOlder: type !== undefined });
   requireLayout(row, type);
   const timestamp = (request.timestamp > row.timestamp ? request.timestamp : row.timestamp + 1n) as Hlc;
   const op = sequenceOp(row.id, { ...request, timestamp });
@@ -121,10 +122,15 @@ function declared(type: StoreType, name: string): string {
   throw new LatticeError("internal", `${type.type} has not declared a table ${name}`);
 }
 
-function unknownType({ name, type }: StoreRow, schema: number): LatticeError {
+function unknownType(
+  { name, type }: StoreRow,
+  { schema, isOlder }: { schema: number; isOlder: boolean },
+): LatticeError {
+  const advice = isOlder
+    ? "start it with a later module (--types)"
+    : `start it with --store ${type}, and with --types if the type comes from a module`;
   return new LatticeError(
     "failed-precondition",
-    `the cluster has written to the store "${name}" of type ${type} (schema ${schema}), which this member does not know: ` +
-      `start it with --types and the module that has it`,
+    `the cluster has written to the store "${name}" of type ${type} (version ${schema}), which this member does not know: ${advice}`,
   );
 }

@@ -51,6 +51,8 @@ export interface CommandRunnerOptions {
    * store does not need that schema yet.
    */
   readonly requireSchema: (schema: number) => void;
+  /** Returns the highest schema of the type that all members report, or 0. */
+  readonly commonSchema: () => number;
 }
 
 interface Position {
@@ -92,6 +94,15 @@ export class CommandRunner {
     }
   }
 
+  /** Throws `failed-precondition` if an op with this payload needs a schema that some member lacks. Returns its schema. */
+  requireSchemaOf(payload: object): number {
+    const { type } = this.#options.state;
+    const usable = this.usableSchema();
+    const schema = type.schemaOf?.(payload, usable) ?? type.schema;
+    if (schema > usable) this.#options.requireSchema(schema);
+    return schema;
+  }
+
   /** To be called when this member has applied an op of the store. */
   applied({ seq, id }: Pick<StoreChange, "seq" | "id">): void {
     const [first] = this.#pending;
@@ -114,6 +125,7 @@ export class CommandRunner {
     const { state, author, caches } = this.#options;
     const onRead = (): void => run.saw(this.#pending.at(-1)?.seq ?? 0);
     const read: StateReader = { table: (name) => this.#overlay.table(name, onRead) };
+    const usableSchema = (): number => this.usableSchema();
     return {
       read,
       op: (id) => {
@@ -124,6 +136,9 @@ export class CommandRunner {
       presence: NO_PRESENCE,
       author,
       role: "owner",
+      get schema() {
+        return usableSchema();
+      },
       submit: (payload) => this.#submit(run, payload as object),
     };
   }
@@ -191,13 +206,19 @@ export class CommandRunner {
         "a cluster keeps no files: store a value, or use a store of a node",
       );
     }
-    const schema = type.schemaOf?.(message) ?? type.schema;
-    if (schema > state.row.schema) this.#options.requireSchema(schema);
+    const schema = this.requireSchemaOf(message);
     const { seq, timestamp: last } = this.#position();
     clock.witness(last);
     const after = this.#pending.at(-1)?.id;
     const timestamp = clock.tick();
     return { kind: "op", store: name, seq: seq + 1, after, author, timestamp, schema, payload: bytes };
+  }
+
+  /** The schema in which the next op is written. It does not fall behind an earlier op if a member disconnects. */
+  usableSchema(): number {
+    const { row, type } = this.#options.state;
+    const used = Math.max(row.schema, this.#pending.at(-1)?.schema ?? 0);
+    return used >= type.schema ? used : Math.max(used, this.#options.commonSchema());
   }
 
   /** Checks rule 2. */

@@ -32,7 +32,7 @@ export function sequenceOp(storeId: Uint8Array, op: StoreOp): SequencedOp {
 /** Decodes the op for `apply` of its type. Returns undefined if the payload is invalid. */
 export function readOp(
   type: StoreType,
-  { id, hash, author, seq, timestamp, payload }: SequencedOp,
+  { id, hash, author, seq, timestamp, schema, payload }: SequencedOp,
 ): Op<unknown> | undefined {
   try {
     return {
@@ -43,6 +43,7 @@ export function readOp(
       role: "owner",
       seq,
       timestamp,
+      schema,
       payload: type.payload.fromBinary(new Uint8Array(payload)) as object,
     };
   } catch (error) {

@@ -62,12 +62,20 @@ export function requireCreatable(
   for (const { id, name } of others) {
     const known = knownBy(versions.get(id), type);
     if (known === undefined) continue;
-    if (known.schema < schema) throw knowsLess({ what: `${what} schema ${schema}`, name, known });
+    if (known.schema < schema) throw knowsLess({ what: `${what} version ${schema}`, name, known });
     if (known.layout === layout) continue;
     throw refusal(
       `${what} layout ${layout}, and member "${name}" has a module with layout ${known.layout}: use the same module everywhere`,
     );
   }
+}
+
+/** Returns the highest schema that this member and all others know. It is 0 while one of them is not connected. */
+export function commonSchema(
+  { type, schema }: Pick<KnownType, "type" | "schema">,
+  { others, versions }: OtherMembers,
+): number {
+  return Math.min(schema, ...others.map(({ id }) => knownBy(versions.get(id), type)?.schema ?? 0));
 }
 
 /**
@@ -78,7 +86,7 @@ export function requireSchema(
   { type, schema }: Pick<KnownType, "type" | "schema">,
   { others, versions }: OtherMembers,
 ): void {
-  const what = `this write needs schema ${schema} of ${type}`;
+  const what = `this write needs version ${schema} of ${type}`;
   for (const { id, name } of others) {
     const known = knownBy(versions.get(id), type);
     if (known !== undefined && known.schema < schema) throw knowsLess({ what, name, known });
@@ -116,7 +124,7 @@ function knowsLess(less: {
   readonly known: KnownType;
 }): LatticeError {
   const { what, name, known } = less;
-  const knows = known.schema === 0 ? "does not know that type" : `knows schema ${known.schema}`;
+  const knows = known.schema === 0 ? "does not know that type" : `knows version ${known.schema}`;
   return refusal(`${what}, and member "${name}" ${knows}: update its module, then try again`);
 }
 

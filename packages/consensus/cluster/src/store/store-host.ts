@@ -25,6 +25,8 @@ import type { StoreOutcome, StoreRequest } from "./store-request.ts";
 export interface StoreHostOptions {
   readonly clusterId: number;
   readonly types: StoreTypes;
+  /** The stores that this member creates after its start: store types by name. */
+  readonly wanted: Readonly<Record<string, string>>;
   readonly tables: Tables;
   readonly propose: (request: StoreRequest) => Promise<StoreOutcome>;
   readonly readBarrier: () => Promise<void>;
@@ -32,6 +34,7 @@ export interface StoreHostOptions {
   readonly isLeader: () => boolean;
   readonly onFull?: StorePorts["onFull"];
   readonly requireSchema: StorePorts["requireSchema"];
+  readonly commonSchema: StorePorts["commonSchema"];
   /** Throws `failed-precondition` if the cluster cannot create a store of this type now. */
   readonly requireCreatable: (type: StoreType) => void;
   readonly gate: AuthGate;
@@ -49,7 +52,7 @@ export class StoreHost {
 
   constructor(options: StoreHostOptions) {
     this.#options = options;
-    const { propose, readBarrier, atLeader, isLeader, requireSchema } = options;
+    const { propose, readBarrier, atLeader, isLeader, requireSchema, commonSchema } = options;
     this.#ports = {
       // A hash instead of a public key: it is the same on all members, and nobody can sign with it.
       author: sha256(utf8(`lattice cluster ${options.clusterId.toString(16)}`)) as Uint8Array as PubKey,
@@ -59,6 +62,7 @@ export class StoreHost {
       atLeader,
       isLeader,
       requireSchema,
+      commonSchema,
       onFull: options.onFull,
     };
   }
@@ -80,6 +84,12 @@ export class StoreHost {
     return this.#options.types.has(type)
       ? ""
       : `this member does not know the type ${type}: load it with --types`;
+  }
+
+  /** Creates a wanted store now if it is missing, because a member serves clients before it has created its stores. */
+  async createIfWanted(name: string): Promise<void> {
+    const { wanted } = this.#options;
+    if (Object.hasOwn(wanted, name) && !this.#has(name)) await this.create(name, wanted[name]!);
   }
 
   /** Finds a store by name, id, or a unique prefix of its id. Throws `not-found` or `ambiguous`. */
@@ -112,7 +122,10 @@ export class StoreHost {
   }
 
   /** Opens the oldest store of a type, which the type's own gRPC service uses. */
-  openOfType(type: string): StoreInstance {
+  async openOfType(type: string): Promise<StoreInstance> {
+    const [first] = Object.entries(this.#options.wanted).find(([, each]) => each === type) ?? [];
+    if (first !== undefined && !this.rows().some((row) => row.type === type))
+      await this.createIfWanted(first);
     const row = this.rows()
       .filter((each) => each.type === type)
       .toSorted((a, b) => a.number - b.number)[0];
@@ -132,9 +145,10 @@ export class StoreHost {
         `the name of a store must have 1 to ${STORE_NAME_BYTES_MAX} bytes`,
       );
     }
-    const { firstSchema: schema = type.schema, layout = 1 } = type;
+    const { layout = 1 } = type;
     // Another member may have created it, or an earlier request whose answer was lost.
     if (!this.#has(name)) await this.#options.readBarrier();
+    const schema = this.#firstSchemaOf(type);
     if (!this.#has(name)) this.#options.requireCreatable({ ...type, schema });
     await this.#options.propose({
       kind: "create",
@@ -153,6 +167,13 @@ export class StoreHost {
     if (row.type !== type.type)
       throw new LatticeError("already-exists", `"${name}" is a store of type ${row.type}`);
     return row;
+  }
+
+  /** A type with `previous` starts in the highest version that all members report, or that another store needs already. */
+  #firstSchemaOf(type: StoreType): number {
+    if (type.oldestSchema === undefined) return type.firstSchema ?? type.schema;
+    const needed = this.rows().flatMap((row) => (row.type === type.type ? row.schema : []));
+    return Math.max(type.oldestSchema, this.#options.commonSchema(type), ...needed);
   }
 
   #has(name: string): boolean {

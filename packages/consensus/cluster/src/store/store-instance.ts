@@ -11,11 +11,13 @@ import {
 } from "@lattice/model";
 import {
   Caches,
+  isJsonStoreType,
   type Change,
   type Gap,
   type Op,
   type QueryContext,
   type StoreMethod,
+  type StoreType,
   type StreamContext,
 } from "@lattice/store";
 import type { StoreChange } from "./apply-store-request.ts";
@@ -38,6 +40,7 @@ export interface StorePorts {
   /** See `CommandRunnerOptions` for these. */
   readonly onFull?: (() => void) | undefined;
   readonly requireSchema: (type: string, schema: number) => void;
+  readonly commonSchema: (type: StoreType) => number;
 }
 
 type MethodOf<Kind extends StoreMethod["kind"]> = StoreMethod & { readonly kind: Kind };
@@ -60,13 +63,14 @@ export class StoreInstance {
     this.#ports = ports;
     this.#resumed = new ResumedOps(state);
     const requireSchema = (schema: number): void => ports.requireSchema(state.type.type, schema);
+    const commonSchema = (): number => ports.commonSchema(state.type);
     this.#caches = new Caches({
       read: { table: (name) => state.read.table(name) },
       position: () => this.#position(),
       // Refused ops keep their position in the log, and nothing marks them. So values are built again after each change.
       opsSince: () => undefined,
     });
-    this.#runner = new CommandRunner({ state, ...ports, requireSchema, caches: this.#caches });
+    this.#runner = new CommandRunner({ state, ...ports, requireSchema, commonSchema, caches: this.#caches });
   }
 
   /** Takes a request message of the method and returns its reply, possibly with missing fields. */
@@ -127,7 +131,18 @@ export class StoreInstance {
     const { isLeader, atLeader } = this.#ports;
     if (isLeader()) return await this.#runner.run(method, request);
     const { I, O, localName } = method.info;
-    return O.fromBinary(await atLeader(this.state.name, localName, I.toBinary(request))) as object;
+    const message = I.toBinary(this.#forLeader(request));
+    return O.fromBinary(await atLeader(this.state.name, localName, message)) as object;
+  }
+
+  /** The leader may have an earlier version of a JSON type, so it gets the operation in the form that all members know. */
+  #forLeader(request: { readonly op?: string }): object {
+    const { type, row } = this.state;
+    if (!isJsonStoreType(type) || type.oldestSchema === undefined || row.schema >= type.schema)
+      return request;
+    const fitted = type.json.fit(request.op ?? "", this.#runner.usableSchema());
+    this.#runner.requireSchemaOf(fitted);
+    return fitted;
   }
 
   #queryContext(): QueryContext<unknown> {

@@ -79,7 +79,7 @@ function nodeHandlers(host: StoreHost, facts: MemberFacts): LatticeHandlers {
 
 function storeHandlers(host: StoreHost): LatticeHandlers {
   const opened = async (call: CallContext, text: string): Promise<StoreInstance> => {
-    const instance = host.open(text);
+    const instance = await openStore(host, text);
     await host.admit(call, instance.state.name, "read");
     return instance;
   };
@@ -91,7 +91,10 @@ function storeHandlers(host: StoreHost): LatticeHandlers {
       return toStore(host, await host.create(name, type));
     },
     list: async () => ({ stores: host.rows().map((row) => toStore(host, row)) }),
-    resolve: async ({ store }: daemon.StoreRequest) => toStore(host, host.resolve(store)),
+    resolve: async ({ store }: daemon.StoreRequest) => {
+      await host.createIfWanted(store);
+      return toStore(host, host.resolve(store));
+    },
     status: async ({ store }: daemon.StoreRequest, call) => statusOf(host, await opened(call, store)),
     callAt: refusePast,
     restore: refusePast,
@@ -112,7 +115,7 @@ function refusePast(): Promise<never> {
 function dynamicHandlers(host: StoreHost): LatticeHandlers {
   return {
     describe: async ({ store }: daemon.StoreRequest) => {
-      const { type } = host.open(store).state;
+      const { type } = (await openStore(host, store)).state;
       const methods = Array.from(type.methods.values(), ({ kind, info }) => {
         const summary = (info.options[SUMMARY_OPTION] as string | undefined) ?? "";
         return { name: info.name, kind: KINDS[kind], summary };
@@ -120,7 +123,7 @@ function dynamicHandlers(host: StoreHost): LatticeHandlers {
       return { descriptors: describeService(type.service), service: type.service.typeName, methods };
     },
     call: async ({ store, method: name, message }: daemon.CallRequest, call) => {
-      const instance = host.open(store);
+      const instance = await openStore(host, store);
       const method = instance.method(name);
       await admitTo(host, call, { instance, method });
       const { I, O } = method.info;
@@ -137,7 +140,7 @@ async function* subscribe(
   { store, method: name, message }: daemon.CallRequest,
   call: CallContext,
 ): AsyncGenerator<object> {
-  const instance = host.open(store);
+  const instance = await openStore(host, store);
   const method = instance.method(name);
   await admitTo(host, call, { instance, method });
   const { I, O } = method.info;
@@ -150,7 +153,7 @@ async function* subscribe(
 function ownHandler(host: StoreHost, type: string, method: StoreMethod): EncodedHandler {
   const { I, name, localName } = method.info;
   const admit = async (call: CallContext): Promise<StoreInstance> => {
-    const instance = host.openOfType(type);
+    const instance = await host.openOfType(type);
     await admitTo(host, call, { instance, method });
     return instance;
   };
@@ -159,6 +162,11 @@ function ownHandler(host: StoreHost, type: string, method: StoreMethod): Encoded
   return async function* (bytes, call) {
     yield* (await admit(call)).subscribe(localName, decodeStoreRequest(I, bytes, name), call.signal);
   };
+}
+
+async function openStore(host: StoreHost, text: string): Promise<StoreInstance> {
+  await host.createIfWanted(text);
+  return host.open(text);
 }
 
 function admitTo(

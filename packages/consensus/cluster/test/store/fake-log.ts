@@ -67,6 +67,7 @@ export class FakeLog {
       readBarrier: () =>
         this.holdsBarriers ? new Promise((resolve) => this.barriers.push(resolve)) : Promise.resolve(),
       requireSchema: () => {},
+      commonSchema: () => 1,
       onFull: () => (this.fullCount += 1),
     });
     this.#runners.push(runner);

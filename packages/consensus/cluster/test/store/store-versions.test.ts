@@ -24,7 +24,7 @@ const relaid = tallyOf(2, { layout: 2 });
 
 describe("the row of a store", () => {
   /** Creates a store and applies an op that needs schema 2. */
-  function rowIn(version: number, type: StoreType): MemoryStorage {
+  function rowIn(version: number, type: StoreType, known: StoreType[] = [type]): MemoryStorage {
     const storage = new MemoryStorage({ tables: STORE_TABLES });
     const { layout = 1 } = type;
     const create: StoreRequest = {
@@ -34,7 +34,7 @@ describe("the row of a store", () => {
       ...{ kind: "op", store: "s", seq: 1, author: new Uint8Array(32) as PubKey, timestamp: 5n as Hlc },
       ...{ schema: 2, payload: type.payload.toBinary({ name: "a*2" }) },
     };
-    const types = new Map([[type.type, type]]);
+    const types = new Map(known.map((each) => [each.type, each]));
     for (const request of [create, op])
       storage.transaction((table) => applyStoreRequest({ table, types, changes: [], version }, request));
     return storage;
@@ -50,6 +50,11 @@ describe("the row of a store", () => {
   it("keeps the highest schema and the layout from then on", () => {
     const row = readStore(rowIn(2, relaid).table(STORES_TABLE), "s");
     expect(row).toMatchObject({ schema: 2, layout: 2 });
+  });
+
+  it("stops a member that lacks the type or its schema, and names the flag that helps", () => {
+    expect(() => rowIn(2, later, [])).toThrow("start it with --store test:tally, and with --types if");
+    expect(() => rowIn(2, later, [earlier])).toThrow("start it with a later module (--types)");
   });
 
   it("stops a member whose module has another layout", () => {
@@ -78,7 +83,7 @@ describe("before a proposal", () => {
   const write = { type: later.type, schema: 2 };
 
   it.each([
-    [members([[later], [earlier]]), 'member "b" knows schema 1: update its module'],
+    [members([[later], [earlier]]), 'member "b" knows version 1: update its module'],
     [members([[], [later]]), 'member "a" does not know that type: update its module'],
     [members([[later]]), 'member "b" does not say whether it knows that'],
   ])("an op that some member could misread is refused (%#)", (known, why) => {
@@ -90,7 +95,7 @@ describe("before a proposal", () => {
   });
 
   it.each([
-    [later, members([[later], [earlier]]), 'member "b" knows schema 1: update its module'],
+    [later, members([[later], [earlier]]), 'member "b" knows version 1: update its module'],
     [later, members([[relaid], [later]]), 'member "a" has a module with layout 2'],
   ])("a store that some member could not apply is refused (%#)", (type, known, why) => {
     expect(() => requireCreatable(type, known)).toThrow(why);

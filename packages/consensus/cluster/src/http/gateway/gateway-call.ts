@@ -188,6 +188,11 @@ export class GatewayCall implements StreamCall {
 function metadataOf(headers: Metadata): Metadata {
   return {
     get: (name) =>
-      (name === "authorization" ? headers.get(name) : undefined) ?? headers.get(`grpc-metadata-${name}`),
+      (needsNoPrefix(name) ? headers.get(name) : undefined) ?? headers.get(`grpc-metadata-${name}`),
   };
+}
+
+/** etcd has no rule for Lattice's own headers. If those of a session were dropped, a retry would write twice. */
+function needsNoPrefix(name: string): boolean {
+  return name === "authorization" || name.startsWith("lattice-");
 }

@@ -24,12 +24,15 @@ export interface ClusterDescription {
 
 const DESCRIBE = "cluster.describe";
 
-/** Answers the call for anyone, members or not. */
+/** Answers the call for anyone, members or not. A member that waits for the founding must not count as running. */
 export function serveDescription(
   network: Pick<PeerNetwork, "handle">,
   machine: Pick<EtcdMachine, "applied" | "membership" | "members">,
+  founding: { readonly isFounded: boolean },
 ): void {
   const describe = (): Uint8Array => {
+    if (!founding.isFounded)
+      throw new LatticeError("unavailable", "a member waits for the other initial members");
     const { membership, members, applied } = machine;
     return encodeDescription({ asOf: applied.index, membership, rows: members });
   };

@@ -13,6 +13,8 @@ export interface MemberListOptions {
   /** The members that the data directory names. */
   readonly known: KnownMembers;
   readonly network: Pick<PeerNetwork, "setPeers">;
+  /** Until it returns true, this member neither dials nor accepts the others. Call `changed` then. */
+  readonly mayConnect: () => boolean;
 }
 
 /** An address at which a member is dialed, for as long as its row has the URLs `from`. */
@@ -122,7 +124,8 @@ export class MemberList {
   }
 
   #setPeers(): void {
-    const { self, network } = this.#options;
+    const { self, network, mayConnect } = this.#options;
+    if (!mayConnect()) return;
     const peers = new Map<MemberId, PeerAddress[]>();
     for (const { id } of this.recorded) if (id !== self) peers.set(id, addressesOf(this.dialedUrlsOf(id)));
     // A new member that has yet to catch up knows from `known` that it was added. Peers may have applied less than that.

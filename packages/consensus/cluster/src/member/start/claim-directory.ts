@@ -2,12 +2,19 @@
  * Claims a data directory and determines which member of which cluster it belongs to. A new directory gets
  * its identity from the initial members of a new cluster, or from the cluster that it joins.
  */
-import { existsSync, readdirSync } from "node:fs";
+import { randomInt } from "node:crypto";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { LatticeError } from "@lattice/model";
-import { logIndex, membershipOf, membersOf, NO_INDEX, type MemberId } from "@lattice/raft";
+import { membershipOf, membersOf, NO_INDEX, type MemberId } from "@lattice/raft";
 import type { Bootstrap } from "@lattice/raft-node";
-import { claimDirectory, refuseOthersDirectory, type ClaimedDirectory } from "@lattice/storage";
+import {
+  claimDirectory,
+  refuseMissingMount,
+  refuseOthersDirectory,
+  type ClaimedDirectory,
+} from "@lattice/storage";
+import { holdsLog } from "../../disk/lost-log.ts";
 import { ASK_MS } from "../../limits.ts";
 import { encodeMember, type MemberRow } from "../../machine/member-rows.ts";
 import { encodeRequest, RequestKind } from "../../machine/request.ts";
@@ -15,19 +22,22 @@ import { stateFiles } from "../../machine/state-directory.ts";
 import { hasUnfinishedRestore } from "../../restore/unfinished-restore.ts";
 import { askForCluster, type DescribedCluster } from "../membership/cluster-description.ts";
 import { clusterIdOf, firstMemberId, idText } from "./identity.ts";
-import { lostMemberError } from "./lost-member.ts";
+import { hasRunError, lostMemberError, type NewMember } from "./lost-member.ts";
 import { readMemberFile, writeMemberFile, type KnownMembers, type MemberFile } from "./member-file.ts";
 import type { ClusterMemberOptions, InitialCluster } from "../options.ts";
 import { areSameUrls, canonicalPeerUrl, peerUrl, readPeerUrl, shareAddress } from "../membership/peer-url.ts";
 
 export interface MemberIdentity extends MemberFile {
   readonly bootstrap: Bootstrap | undefined;
+  /** Set if the directory was empty until this start. */
+  readonly isNew?: boolean;
 }
 
 const TOKEN_DEFAULT = "lattice-cluster";
 const LOCK_NAME = "LOCK";
 /** A failed start removes them in this order, so that a crash never leaves data without `cluster.json`. */
 const CONTENTS = ["log", "state", "snapshot", "cluster.json"];
+const NONCE_BOUND = 2 ** 48;
 const ETCD_CONTENTS = ["member/snap", "member/wal"];
 
 /** Throws `in-use`, `disk-full`, or `failed-precondition` if the directory cannot be used. */
@@ -44,11 +54,32 @@ export function isLockFile(name: string): boolean {
 
 /** Reads the identity from the directory, or creates it. The directory must be locked. */
 export async function loadIdentity(options: ClusterMemberOptions): Promise<MemberIdentity> {
-  const { dataDirectory, initial, join: addresses } = options;
+  const { dataDirectory } = options;
   const file = readMemberFile(dataDirectory);
-  if (file !== undefined) return identityOf(options, file);
-  refuseEtcdData(dataDirectory);
-  refuseUnownedData(dataDirectory);
+  if (file !== undefined && !givesUpFounding(options, file)) return identityOf(options, file);
+  if (file === undefined) {
+    refuseEtcdData(dataDirectory);
+    refuseUnownedData(dataDirectory);
+    refuseMissingMount(dataDirectory);
+  }
+  const identity = await newIdentity(options);
+  if (file !== undefined)
+    for (const name of CONTENTS) rmSync(join(dataDirectory, name), { recursive: true, force: true });
+  writeMemberFile(dataDirectory, identity);
+  return { ...identity, isNew: true };
+}
+
+/** A member that still waits for the others has no data, so it can get a corrected list, or join instead. */
+function givesUpFounding(options: ClusterMemberOptions, file: MemberFile): boolean {
+  const { dataDirectory, initial, join: addresses } = options;
+  // Only a member that has taken part has timelines. They protect its data from an old copy of `cluster.json`.
+  if (file.standing?.isFounded !== false || existsSync(join(dataDirectory, "log", "timelines"))) return false;
+  if (initial === undefined) return addresses !== undefined;
+  return firstMembers(initial, isTls(options)).clusterId !== file.clusterId;
+}
+
+async function newIdentity(options: ClusterMemberOptions): Promise<MemberIdentity> {
+  const { dataDirectory, initial, join: addresses } = options;
   if (initial !== undefined && addresses !== undefined) {
     throw unusable("use --initial for a new cluster or --join for an existing one, not both");
   }
@@ -72,9 +103,7 @@ function refuseUnownedData(directory: string): void {
     throw unusable(
       `the restore into ${directory} was interrupted: run "lattice cluster snapshot restore" again`,
     );
-  const log = join(directory, "log");
-  const hasLog = existsSync(log) && readdirSync(log).some((name) => name.endsWith(".raft"));
-  if (!hasLog && stateFiles(join(directory, "state")).length === 0) return;
+  if (!holdsLog(directory) && stateFiles(join(directory, "state")).length === 0) return;
   throw unusable(
     `${directory} holds data but no cluster.json: put that file back, or use an empty directory to restore a ` +
       `snapshot or to add the member again`,
@@ -122,7 +151,7 @@ async function firstIdentity(
   options: ClusterMemberOptions,
   initial: InitialCluster,
 ): Promise<MemberIdentity> {
-  const { name, dataDirectory } = options;
+  const { name } = options;
   const { clusterId, rows, bootstrap } = firstMembers(initial, isTls(options));
   const own = rows.find((row) => row.name === name);
   if (own === undefined) throw unusable(`"${name}" is not one of the initial members: ${names(rows)}`);
@@ -134,38 +163,20 @@ async function firstIdentity(
         : ["--initial", "--peer"];
     throw unusable(`"${name}" has the address ${own.peerUrls[0]} in ${all}, but ${ownUrls.join()} in ${one}`);
   }
-  await refuseLostMember({ options, clusterId, rows, own });
-  const file = { clusterId, memberId: own.id, name, isFirst: true, known: { asOf: NO_INDEX, rows } };
-  writeMemberFile(dataDirectory, file);
-  return { ...file, bootstrap };
+  await refuseLostMember({ ...options, id: own.id, clusterId, rows, url: ownUrls[0]! }, options);
+  const standing = rows.length > 1 ? { isFounded: false, nonces: [randomInt(1, NONCE_BOUND)] } : undefined;
+  const known = { asOf: NO_INDEX, rows };
+  return { clusterId, memberId: own.id, name, isFirst: true, known, standing, bootstrap };
 }
 
-/**
- * Refuses to start a member again that has lost its directory: it would have forgotten its votes and its log.
- */
-async function refuseLostMember(parts: {
-  readonly options: ClusterMemberOptions;
-  readonly clusterId: number;
-  readonly rows: readonly MemberRow[];
-  readonly own: MemberRow;
-}): Promise<void> {
-  const { options, clusterId, rows, own } = parts;
-  const urls = rows.filter(({ id }) => id !== own.id).flatMap(({ peerUrls }) => peerUrls);
+/** `Founding` would find a lost member too. Asking first leaves its directory empty, for a restore or a mount. */
+async function refuseLostMember(member: NewMember, options: ClusterMemberOptions): Promise<void> {
+  const urls = member.rows.filter(({ id }) => id !== member.id).flatMap(({ peerUrls }) => peerUrls);
   if (urls.length === 0) return;
-  // The first member of a new cluster gets no answer.
+  // The members of a new cluster give no answer.
   const described = await askForCluster(urls, asking(options)).catch(() => undefined);
-  if (described === undefined) return;
-  // After a move, the list gives other ids than those of its cluster. Only the names stay.
-  const isByName = described.cluster !== clusterId;
-  const answering = described.rows.find(({ id }) => id === described.member);
-  if (isByName && !rows.some(({ name }) => name === answering?.name)) return;
-  const known = described.rows.find(({ id, name }) => (isByName ? name === own.name : id === own.id));
-  const hasStarted = known === undefined ? described.asOf > logIndex(2) : known.clientUrls.length > 0;
-  if (!hasStarted) return;
-  const error = lostMemberError({ ...options, url: advertisedUrls(options)[0]! }, described);
-  throw isByName
-    ? unusable(`${error.message}; for a new cluster, stop the members of that one first`)
-    : error;
+  const error = described && hasRunError(member, described);
+  if (error !== undefined) throw error;
 }
 
 async function joiningIdentity(
@@ -182,9 +193,7 @@ async function joiningIdentity(
   const described = await askForCluster(urls, asking(options));
   const own = await ownRow(described, options);
   const { cluster: clusterId, asOf, rows } = described;
-  const file = { clusterId, memberId: own.id, name, isFirst: false, known: { asOf, rows } };
-  writeMemberFile(dataDirectory, file);
-  return { ...file, bootstrap: undefined };
+  return { clusterId, memberId: own.id, name, isFirst: false, known: { asOf, rows }, bootstrap: undefined };
 }
 
 async function ownRow(described: DescribedCluster, options: ClusterMemberOptions): Promise<MemberRow> {

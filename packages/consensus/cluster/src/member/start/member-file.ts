@@ -17,6 +17,13 @@ export interface KnownMembers {
   readonly rows: readonly MemberRow[];
 }
 
+/** How far a member is with founding its cluster. A *nonce* is the random id of an initial member's directory. */
+export interface Standing {
+  readonly isFounded: boolean;
+  /** Its own nonce while it waits, and then those of all founders. Empty if it has never waited. */
+  readonly nonces: readonly number[];
+}
+
 export interface MemberFile {
   readonly clusterId: number;
   readonly memberId: MemberId;
@@ -24,11 +31,17 @@ export interface MemberFile {
   /** Whether it is one of the cluster's initial members. */
   readonly isFirst: boolean;
   readonly known: KnownMembers;
+  /** Undefined for a member that has never waited for other initial members. */
+  readonly standing?: Standing | undefined;
+  /** Set once the member has a log, so that a missing one does not pass for a new one. */
+  readonly hasLog?: boolean | undefined;
   /** Set if the log is damaged or went backwards, and the cluster has been asked to replace this member with a new one. */
   readonly replacedBy?: MemberId | undefined;
 }
 
 const FORMAT = 1;
+/** Release 0.6 refuses this format. It would take part at once, and a later start would not know that. */
+const WAITING_FORMAT = 2;
 const NAME = "cluster.json";
 
 /** Returns undefined for a new directory. Throws `corrupt`. */
@@ -46,7 +59,7 @@ export function readMemberFile(directory: string): MemberFile | undefined {
 
 export function writeMemberFile(directory: string, file: MemberFile): void {
   const path = join(directory, NAME);
-  const { clusterId, memberId: id, name, isFirst, known, replacedBy } = file;
+  const { clusterId, memberId: id, name, isFirst, known, standing, hasLog, replacedBy } = file;
   const members = known.rows.map((row) => ({
     id: idText(row.id),
     isLearner: row.isLearner,
@@ -54,12 +67,14 @@ export function writeMemberFile(directory: string, file: MemberFile): void {
     peerUrls: row.peerUrls,
   }));
   const content = {
-    format: FORMAT,
+    format: standing?.isFounded === false ? WAITING_FORMAT : FORMAT,
     cluster: idText(clusterId),
     member: idText(id),
     name,
     isFirst,
     known: { asOf: known.asOf, members },
+    nonces: standing?.nonces.map(idText),
+    hasLog,
     replacedBy: replacedBy && idText(replacedBy),
   };
   replaceFile(path, `${JSON.stringify(content, undefined, 2)}\n`);
@@ -67,8 +82,11 @@ export function writeMemberFile(directory: string, file: MemberFile): void {
 
 function parse(path: string, text: string): MemberFile {
   try {
-    const { format, cluster, member, name, isFirst, known, replacedBy } = JSON.parse(text) as MemberJson;
-    if (format !== FORMAT) throw new Error(`its format is ${String(format)}, not ${FORMAT}`);
+    const { format, cluster, member, name, isFirst, known, nonces, hasLog, replacedBy } = JSON.parse(
+      text,
+    ) as MemberJson;
+    const isWaiting = format === WAITING_FORMAT && nonces?.length === 1;
+    if (format !== FORMAT && !isWaiting) throw new Error(`its format is ${String(format)}, not ${FORMAT}`);
     if (typeof name !== "string") throw new Error("it has no name");
     return {
       clusterId: readId(cluster),
@@ -76,6 +94,8 @@ function parse(path: string, text: string): MemberFile {
       name,
       isFirst: isFirst === true,
       known: { asOf: logIndex(known.asOf), rows: known.members.map(readRow) },
+      standing: nonces && { isFounded: !isWaiting, nonces: nonces.map(readId) },
+      hasLog: hasLog === true,
       replacedBy: replacedBy === undefined ? undefined : memberId(readId(replacedBy)),
     };
   } catch (error) {
@@ -91,6 +111,8 @@ interface MemberJson {
   readonly name: unknown;
   readonly isFirst: unknown;
   readonly known: { readonly asOf: number; readonly members: readonly KnownJson[] };
+  readonly nonces?: readonly unknown[];
+  readonly hasLog?: unknown;
   readonly replacedBy?: unknown;
 }
 

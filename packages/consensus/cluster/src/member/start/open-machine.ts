@@ -8,6 +8,7 @@ import { STATE_TABLES, type EtcdMachine } from "../../machine/etcd-machine.ts";
 import { isStaging } from "../../machine/state-directory.ts";
 import type { StoreTypes } from "../../store/apply-store-request.ts";
 import { assertTableNames } from "../../store/store-rows.ts";
+import { storesOf } from "../../store/store-state.ts";
 import type { MemberIdentity } from "./claim-directory.ts";
 import { idText } from "./identity.ts";
 import type { ClusterMemberOptions } from "../options.ts";
@@ -37,10 +38,18 @@ export function openMachine(
   return machine;
 }
 
-/** Closes the machine and rejects with `failed-precondition` if the member was removed or cannot apply this state. */
-export async function prepareMachine(machine: EtcdMachine, identity: MemberIdentity): Promise<void> {
+/**
+ * Closes the machine and rejects with `failed-precondition` if the member was removed, cannot apply this state, or asks
+ * for a store that exists with another type.
+ */
+export async function prepareMachine(
+  machine: EtcdMachine,
+  identity: MemberIdentity,
+  options: ClusterMemberOptions,
+): Promise<void> {
   try {
     requireMembership(machine, identity);
+    requireStoreTypes(machine, options);
     await machine.prepare();
   } catch (error) {
     await machine.close();
@@ -60,6 +69,17 @@ function requireMembership(
     `member ${idText(memberId)} was removed from cluster ${idText(clusterId)}; ` +
       `to return, add it again ("cluster member add") and start it with an empty directory`,
   );
+}
+
+function requireStoreTypes({ storage }: EtcdMachine, { stores = {} }: ClusterMemberOptions): void {
+  for (const [name, wanted] of Object.entries(stores)) {
+    const type = storesOf((table) => storage.table(table)).find((row) => row.name === name)?.type ?? wanted;
+    if (type === wanted) continue;
+    throw new LatticeError(
+      "failed-precondition",
+      `the store "${name}" has the type ${type}, not ${wanted}: correct --store, or choose another name`,
+    );
+  }
 }
 
 /** Throws `invalid-argument` if a wanted store has an unknown type. */

@@ -5,6 +5,7 @@ import type { EtcdMachine } from "../../machine/etcd-machine.ts";
 import type { Outcome } from "../../machine/outcome.ts";
 import { RequestKind } from "../../machine/request.ts";
 import {
+  commonSchema,
   RAISING_VERSION,
   requireCreatable,
   requireSchema,
@@ -23,6 +24,8 @@ import type { SpaceMonitor } from "../../quota/space-monitor.ts";
 export interface OpenStoreHostOptions {
   readonly clusterId: number;
   readonly machine: EtcdMachine;
+  /** Store types by store name. */
+  readonly wanted: Readonly<Record<string, string>>;
   readonly node: Pick<RaftNode<Outcome>, "versions">;
   readonly port: RaftMemberPort;
   readonly leadership: Leadership;
@@ -41,6 +44,7 @@ export function openStoreHost(options: OpenStoreHostOptions): StoreHost {
   const host = new StoreHost({
     clusterId,
     types: machine.storeTypes,
+    wanted: options.wanted,
     tables: (name) => machine.storage.table(name),
     propose: async (request) => {
       const body = encodeStoreRequest(request);
@@ -51,6 +55,7 @@ export function openStoreHost(options: OpenStoreHostOptions): StoreHost {
     atLeader: (store, method, message) => commandAtLeader(leaderCalls, { store, method, message }),
     isLeader: () => leadership.isOwn,
     requireSchema: (type, schema) => requireSchema({ type, schema }, otherMembers()),
+    commonSchema: (type) => commonSchema(type, otherMembers()),
     requireCreatable: (type) => {
       // A leader of the previous release raises the version only when all members have connected. The caller retries.
       if (machine.versions.inForce < RAISING_VERSION && (type.layout ?? FIRST_LAYOUT) !== FIRST_LAYOUT)

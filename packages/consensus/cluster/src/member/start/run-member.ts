@@ -13,6 +13,9 @@ import {
   type RaftNodeEvents,
 } from "@lattice/raft-node";
 import { JwtTokens } from "../../auth/jwt-tokens.ts";
+import { isInPlace } from "../../disk/lost-directory.ts";
+import { refuseLostLog } from "../../disk/lost-log.ts";
+import { forgottenClusterError, hasAlwaysBeenAlone } from "../../founding/forgotten-cluster.ts";
 import { MemberCounts } from "../../http/metrics/member-counts.ts";
 import { QUOTA_BYTES_DEFAULT, REQUEST_TIMEOUT_MS } from "../../limits.ts";
 import type { Outcome } from "../../machine/outcome.ts";
@@ -68,7 +71,7 @@ const clock = systemMonotonicClock;
 /** Resolves when the member answers clients. */
 export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   const { options, identity, lock, machine } = run;
-  await prepareMachine(machine, identity);
+  await prepareMachine(machine, identity, options);
   if (options.tokenTtlMs !== undefined) machine.auth.tokens.ttlMs = options.tokenTtlMs;
   const limitReports = new LimitReports(options.log ?? noLog, () => performance.now());
   const over = Promise.withResolvers<Ended>();
@@ -95,6 +98,8 @@ export async function runMember(run: RunMemberOptions): Promise<ClusterMember> {
   try {
     await checkState(member.parts, options.stateChecks);
     const front = await openFronts(member.parts, options);
+    if (identity.isNew === true)
+      member.parts.log("info", `begins as a new member, because ${options.dataDirectory} was empty`);
     startTasks(member.parts, options);
     warnOfBlocks({ ...member.parts, heartbeatMs: options.heartbeatMs });
     warnOfLostPeers(member.parts);
@@ -117,12 +122,13 @@ async function startNode(
   run: RunMemberOptions,
   hooks: NodeHooks,
 ): Promise<{ readonly node: RaftNode<Outcome>; readonly peers: TcpPeers }> {
-  const { options, identity, machine, damages } = run;
+  const { options, identity, lock, machine, damages } = run;
   const { dataDirectory, snapshotCount, tailCount, electionTimeoutMs, heartbeatMs, log = noLog } = options;
   const { memberId: id, known, bootstrap } = identity;
   let peers: TcpPeers | undefined;
   let isRemoved = false;
   try {
+    refuseLostLog(dataDirectory, identity);
     const node = await RaftNode.start<Outcome>({
       ...{ id, machine, snapshotCount, tailCount, clock, bootstrap },
       requestTimeoutMs: requestTimeoutMsOf(options),
@@ -134,7 +140,7 @@ async function startNode(
           onSync: hooks.onSync,
           schedule: queueMicrotask,
         }),
-      timelineFile: timelineFile(join(dataDirectory, "log")),
+      timelineFile: timelineFile(join(dataDirectory, "log"), () => isInPlace(lock)),
       about: encodeKnownTypes(machine.storeTypes.values()),
       nameOf: (other) =>
         [...machine.members, ...known.rows].find((row) => row.id === other)?.name || idText(other),
@@ -144,6 +150,7 @@ async function startNode(
         (peers = await listenToPeers(options, identity, {
           events: { ...events, limitMet: hooks.limitMet },
           roundTrip: hooks.roundTrip,
+          unknownCaller: () => stopIfForgotten(run),
         })),
       hasRoom: () => hasRoomOn(dataDirectory),
       fetchState: (raftLog) => repairState(raftLog, run),
@@ -205,6 +212,12 @@ async function startNode(
   }
 }
 
+function stopIfForgotten({ options: { dataDirectory }, machine, damages }: RunMemberOptions): void {
+  if (!hasAlwaysBeenAlone(dataDirectory, machine.members)) return;
+  barStarts(dataDirectory, "forgotten");
+  damages.report(forgottenClusterError(dataDirectory));
+}
+
 function createMember(
   {
     options,
@@ -220,12 +233,12 @@ function createMember(
 ): LocalMember {
   const { dataDirectory, electionTimeoutMs } = options;
   const { quotaBytes = QUOTA_BYTES_DEFAULT, release = "", log = noLog } = options;
-  const { memberId: id, clusterId, name, known } = identity;
+  const { memberId: id, clusterId, name, known, standing } = identity;
   const slowRequests = new SlowRequests({ ...options, counts, clock, log });
   machine.onApply = (committed, durationMs) => slowRequests.applied(committed, durationMs);
   machine.onCheckpoint = (durationMs) => counts.checkpoints.observeMs(durationMs);
   return new LocalMember({
-    ...{ id, clusterId, name, known, machine, node, clock, electionTimeoutMs },
+    ...{ id, clusterId, name, known, standing, machine, node, clock, electionTimeoutMs },
     ...{ dataDirectory, quotaBytes, release, log, counts, damages, slowDisk },
     startOptions: options,
     requestTimeoutMs: requestTimeoutMsOf(options),
@@ -253,7 +266,7 @@ function startTasks(parts: MemberParts, { stores = {}, autoCompaction }: Cluster
 function listenToPeers(
   { peer, dataDirectory }: ClusterMemberOptions,
   { clusterId: cluster, memberId: id }: MemberIdentity,
-  hooks: Pick<TcpPeersOptions, "events" | "roundTrip">,
+  hooks: Pick<TcpPeersOptions, "events" | "roundTrip" | "unknownCaller">,
 ): Promise<TcpPeers> {
   const banned = bannedBy(dataDirectory);
   return listenTcpPeers({

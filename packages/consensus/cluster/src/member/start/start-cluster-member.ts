@@ -18,8 +18,9 @@ export async function startClusterMember(given: ClusterMemberOptions): Promise<C
   let lock: ClaimedDirectory | undefined;
   try {
     lock = lockDirectory(options.dataDirectory);
-    await checkEndpoints(options);
+    // A copy on the original's machine must be found although its ports are taken.
     await refuseCopy(options);
+    await checkEndpoints(options);
     return await RepairingMember.start(options, lock);
   } catch (error) {
     lock?.release();
