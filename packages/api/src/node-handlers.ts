@@ -10,7 +10,7 @@ import { waiting, type Call } from "./waiting.ts";
 /** The calls that need neither a peer nor the node's addresses, so a late network need not start for them. */
 const NEEDS_NO_NETWORK = new Set(
   [
-    ["resolve", "describe", "call", "pipeline", "putChunk", "putFile"],
+    ["resolve", "describe", "call", "pipeline", "putChunk", "putFile", "markKeys"],
     ["history", "log", "floating", "tips", "intention", "forks", "digest", "explain"],
   ].flat(),
 );

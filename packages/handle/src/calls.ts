@@ -100,7 +100,7 @@ export interface Handlers {
     signal: AbortSignal,
   ): Promise<void>;
   link(store: string): Promise<string>;
-  upgrade(store: string): Promise<void>;
+  upgrade(request: { store: string; acceptChanges: boolean }): Promise<void>;
   /** Only an erasure has a reply. */
   prune(
     request: { store: string; isErasure: boolean; force: boolean } & Pick<PruneOptions, "from" | "replace">,
@@ -208,7 +208,8 @@ export interface TeamRequest extends KeeperRequest {
   readonly name: string;
   readonly type: string;
   readonly child: string;
-  readonly windowMs: number;
+  /** Undefined for the node's default. */
+  readonly windowMs: number | undefined;
   readonly phrase: string | undefined;
   /** The team gets no keeper. Only `createAccountTeam` sets it. */
   readonly isAlone?: boolean;

@@ -2,7 +2,7 @@ import { checkArguments, checkOptions } from "@lattice/model/check-arguments";
 import { LatticeError } from "@lattice/model/errors";
 import type { Opened } from "./calls.ts";
 import type { CreateOptions, TeamOptions } from "./device.ts";
-import { TEAM_CHILD, TEAM_WINDOW } from "./limits.ts";
+import { TEAM_CHILD } from "./limits.ts";
 import type { Share } from "./share.ts";
 import { showAdvice } from "./show-advice.ts";
 import { windowMsOf } from "./window.ts";
@@ -46,11 +46,12 @@ export async function createOver(
   creation: Creation<unknown>,
   more?: { readonly isFirst: true },
 ): Promise<Opened> {
-  const { name, phrase, token, keeper: address, child = TEAM_CHILD, window = TEAM_WINDOW, signal } = creation;
+  const { name, phrase, token, keeper: address, child = TEAM_CHILD, window, signal } = creation;
   const root = { name, type: creation.type.type, phrase, ...more };
   const { isTeam, isForAccount } = creation;
   if (!isTeam && !isForAccount) return await calls.request("create", root, { signal, isWrite: true });
-  const team = { ...root, token, address, child, windowMs: windowMsOf(window), isAlone: !isTeam };
+  const windowMs = window === undefined ? undefined : windowMsOf(window);
+  const team = { ...root, token, address, child, windowMs, isAlone: !isTeam };
   // Only a team with a keeper is found again by a call that runs twice.
   const how = { signal, isWrite: !isTeam };
   return showAdvice(await calls.request(isForAccount ? "createAccountTeam" : "createTeam", team, how));

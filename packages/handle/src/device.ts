@@ -51,7 +51,7 @@ export interface TeamOptions<Client> extends CreateOptions<Client>, KeeperOption
   readonly name: string;
   /** The name of the child with the window. With `team-data`, or `app-tables` for tables, the team's own calls use it. Default: `data`. */
   readonly child?: string | undefined;
-  /** How long the child keeps its writes: milliseconds, or a text such as `12h`. Default: `30d`. */
+  /** How long the child keeps its writes: milliseconds, or a text such as `12h`. Default: `30d`, or no limit if the type is ordered. */
   readonly window?: string | number | undefined;
 }
 
@@ -255,10 +255,11 @@ export interface StoreHandle<Client> extends AsyncDisposable {
   /** Returns a text that leads to the root store, for a `join` with a phrase or after a lost disk. It grants nothing. */
   link(options?: SignalOptions): Promise<string>;
   /**
-   * Raises the root store to the newest schema of your own store type. Only admins and owners may do that. It cannot be
-   * undone, and members with older code for the type pause until they are updated.
+   * Raises this store, and the data of a team, to the newest version of your own store type. Only admins and owners may do
+   * that. It cannot be undone, and members with older code for the type pause until they are updated. With `acceptChanges`,
+   * all members accept that this code gives earlier writes other results.
    */
-  upgrade(options?: SignalOptions): Promise<void>;
+  upgrade(options?: SignalOptions & { readonly acceptChanges?: boolean }): Promise<void>;
 
   /** Asks each keeper of the team what it holds. Empty if there is none. */
   keepers(options?: SignalOptions): Promise<KeeperInfo[]>;

@@ -349,8 +349,9 @@ export class Handle<Client> implements StoreHandle<Client> {
     return await this.#read("link", this.id, signal);
   }
 
-  async upgrade({ signal }: SignalOptions = {}): Promise<void> {
-    await this.#read("upgrade", this.id, signal);
+  async upgrade(options: SignalOptions & { readonly acceptChanges?: boolean } = {}): Promise<void> {
+    const { acceptChanges = false, signal } = options;
+    await this.#read("upgrade", { store: this.id, acceptChanges }, signal);
   }
 
   async leave(options: LeaveOptions = {}): Promise<void> {

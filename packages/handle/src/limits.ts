@@ -16,9 +16,8 @@ export const RECENT_WARNING_MS = 60_000;
 /** How long after its write a watch remembers a notice: two days. A node can repeat it only during the first. */
 export const HEARD_NOTICE_MS = 172_800_000;
 
-/** The name and the window of the child that a new team has for its data. */
+/** The name of the child that a new team has for its data. */
 export const TEAM_CHILD = "data";
-export const TEAM_WINDOW = "30d";
 
 /** The chunks of a file that a handle asks for at once. */
 export const DOWNLOAD_WINDOW_COUNT = 4;

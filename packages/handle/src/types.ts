@@ -31,7 +31,7 @@ export interface JoinProgress {
 export interface StoreStatus {
   /** Whether this device is connected to another member, or to a keeper. A keeper counts as a member in the next three fields too. */
   readonly isOnline: boolean;
-  /** Whether a connected member had the same writes in the last comparison. */
+  /** Whether a connected member had the same writes in the last comparison, and no member has a different state for them. */
   readonly isInSync: boolean;
   /** Set until the first sync of each child store has brought its writes. */
   readonly isFetching?: true;

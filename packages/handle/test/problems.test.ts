@@ -4,7 +4,7 @@ import { NodeCore } from "@lattice/node";
 import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { problemOf } from "../src/index.ts";
 import { memoryDevices } from "../src/memory/index.ts";
-import { team, type } from "./team.ts";
+import { put, team, type } from "./team.ts";
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -24,6 +24,31 @@ it("a status has the advice of a warning without a code", async () => {
   expect((await ann.status()).problems).toMatchObject([
     { code: "other", advice: [{ kind: "revoke", subject: "ben" }] },
   ]);
+});
+
+it("a status is not in sync while a member's code gives the same writes other results", async () => {
+  let applyCount = 0;
+  // Only the author of the first write applies it.
+  const flawed: typeof kvstore = {
+    ...kvstore,
+    apply: (tx, op) => (++applyCount > 1 ? [] : kvstore.apply(tx, op)),
+  };
+  const world = memoryDevices(["ann", "ben"], { types: [flawed] });
+  onTestFinished(() => world.close());
+  const ann = await world.devices[0]!.create("notes", { type: flawed });
+  const ben = await world.devices[1]!.join(await ann.invite(), { type: flawed });
+  await put(ann, "k");
+  await world.settled();
+  for (const [handle, member] of [
+    [ann, "ben"],
+    [ben, "ann"],
+  ] as const)
+    expect(await handle.status()).toMatchObject({
+      isInSync: false,
+      problems: expect.arrayContaining([
+        expect.objectContaining({ code: "states-differ", data: { member } }),
+      ]) as unknown,
+    });
 });
 
 it("a handle has the warnings of its join", async () => {

@@ -3,13 +3,14 @@ export * from "#on-disk";
 export type { Account } from "./features/membership/account/account.ts";
 export type { AccountStatus } from "./features/membership/account/account-status.ts";
 export { dataChildName } from "./stores/children/data-child-name.ts";
+export { teamWindowMs } from "./stores/children/team-window.ts";
 export { LinkReminders } from "./features/membership/account/link-reminders.ts";
 export type { RemovalRequest } from "./features/membership/account/removal/removal-plan.ts";
 export type { TeamFailure } from "./features/membership/account/teams/team-joiner.ts";
 export { checkFiles } from "./features/copies/custody/check-files.ts";
 export type { Waited } from "./features/copies/custody/copy-wait.ts";
 export type { CustodyReport, PartReport } from "./features/copies/custody/custody.ts";
-export { hasAllWrites, type Standing } from "./features/copies/custody/standing.ts";
+export { hasAllWrites, type CopyStatus } from "./features/copies/custody/copy-status.ts";
 export type { OpenPart } from "./features/copies/custody/family.ts";
 export { risksText, riskText } from "./features/copies/custody/risk.ts";
 export type { ExportedPart } from "./features/history/backup/exporter.ts";
@@ -24,11 +25,8 @@ export {
   type Secrets,
   type StoreRow,
 } from "./stores/inventory.ts";
-export {
-  genesisOfInvite,
-  knowsInvite,
-  whyInviteAdmitsNobody,
-} from "./features/membership/joining/invite-uses.ts";
+export { knowsInvite, whyInviteAdmitsNobody } from "./features/membership/joining/invite-uses.ts";
+export { genesisOfInvite } from "./features/membership/joining/join-method.ts";
 export type { MadeInvite } from "./features/membership/people/invite-types.ts";
 export { FetchProgress } from "./features/membership/joining/fetch-progress.ts";
 export type { JoinStep } from "./features/membership/joining/joining.ts";
@@ -41,7 +39,7 @@ export type { NodeFeature } from "./feature.ts";
 export { loadRoleChanges } from "#role-changes";
 export { loadCircleCalls } from "#circle-calls";
 export type { CircleCalls } from "./features/secrecy/circles/circle-calls.ts";
-export { hasCircles, loadedCirclesOf, usedCirclesOf } from "@lattice/keyring";
+export { hasCircles, loadedCirclesOf, markKeysOf, usedCirclesOf } from "@lattice/keyring";
 export { InviteWithdrawal } from "./features/membership/members/uninvite.ts";
 export {
   roleOfPerson,

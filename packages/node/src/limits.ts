@@ -101,6 +101,8 @@ export const HANDOVER_WRITE_BYTES_MIN = 4 << 10;
 export const HANDOVER_FILE_BYTES_MIN = 64 << 10;
 /** A key counts for much more, because members answer each with a key of their own, which is never pruned. */
 export const HANDOVER_KEY_BYTES_MIN = 1 << 20;
+/** A circle's note counts for less, because only that circle's people answer it, and each new chat needs one. */
+export const HANDOVER_NOTE_BYTES_MIN = 64 << 10;
 /** A handover ends this long after its first write or file. Otherwise a trickle of writes could delay checkpoints without end. */
 export const HANDOVER_OPEN_MS = 7 * DAY_MS;
 /** How long either side of a handover waits for the next frame. */
@@ -111,6 +113,8 @@ export const HANDOVER_PAUSE_MS_MAX = 15 * MINUTE_MS;
 export const HANDOVER_CLOSE_MS = 5_000;
 /** How long admins are shown that a former member asks to come back. */
 export const ASKS_BACK_MS = 3 * DAY_MS;
+/** A repeated request to come back is saved again only after this time. */
+export const ASKS_BACK_SAVE_MS = 60 * MINUTE_MS;
 /** The first and the longest pause before a waiting node asks for receipts again. */
 export const HURRY_AGAIN_MS = 1_000;
 export const HURRY_AGAIN_MS_MAX = 30_000;

@@ -11,12 +11,13 @@ import {
   type StoreId,
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
+import { blockReason } from "@lattice/kernel/internal";
 import type { Files, StoreFiles } from "@lattice/files";
 import type { DialAttempt } from "@lattice/net";
 import type { StoreType } from "@lattice/store";
 import { decodeInviteToken, decodeStoreLink, type SystemState } from "@lattice/systemstore";
 import type { Account } from "./features/membership/account/account.ts";
-import { genesisOfInvite } from "./features/membership/joining/invite-uses.ts";
+import { genesisOfInvite } from "./features/membership/joining/join-method.ts";
 import type { Custody } from "./features/copies/custody/custody.ts";
 import { familyOf, type Family } from "./features/copies/custody/family.ts";
 import type { Risk } from "./features/copies/custody/risk.ts";
@@ -103,7 +104,7 @@ export class NodeCore implements AsyncDisposable {
   protected static async run<Made>(options: NodeOptions, make: (parts: NodeParts) => Made): Promise<Made> {
     const parts = assembleNode(options);
     const node = make(parts);
-    parts.features.add(...[options.lastFeature?.(parts) ?? []].flat());
+    parts.features.add(...[options.extraFeatures?.(parts) ?? []].flat());
     // A keeper has encrypted stores, but neither their keys nor an account.
     if (options.keeping === undefined)
       parts.features.add(...parts.encryption.features, parts.account.feature);
@@ -221,9 +222,46 @@ export class NodeCore implements AsyncDisposable {
     return this.#parts.lastSeen.heardMs(peer);
   }
 
-  /** Whether a peer is connected and had the same set in the last comparison. */
+  /** Whether a peer is connected and had the same set in the last comparison, and no different state, also for the data of a team. */
   isInSync(store: Store, peer: PubKey): boolean {
-    return this.#parts.connector.session(store, peer)?.isSame ?? false;
+    const { connector, peerStates } = this.#parts;
+    if (connector.session(store, peer)?.isSame !== true) return false;
+    const data = this.dataChildOf(this.entryOf(store))?.store ?? store;
+    return !peerStates.isDifferent(store, peer) && !peerStates.isDifferent(data, peer);
+  }
+
+  /** Call this after a sync. It names the members whose state differs for the same writes, in a store or in one below it. */
+  async stateDifferences(top: Store): Promise<Reason[]> {
+    const { connector, peerStates } = this.#parts;
+    const comparing = this.#namedFamily(top).map(async ({ store, named }) => {
+      const reached = connector.sessions(store).flatMap(({ peer, isSame }) => (isSame ? [peer] : []));
+      return (await peerStates.differences(store, reached)).map(named);
+    });
+    return (await Promise.all(comparing)).flat();
+  }
+
+  /** Like `stateDifferences`, but asks nobody. */
+  knownDifferences(top: Store): Reason[] {
+    return this.#namedFamily(top).flatMap(({ store, named }) =>
+      this.#parts.peerStates.warnings(store).map(named),
+    );
+  }
+
+  /** Says why a store, or one below it, does not show its writes until its code changes. */
+  pauses(top: Store): Reason[] {
+    return this.#namedFamily(top).flatMap(({ store, named }) => {
+      const block = store.gate.find("needs-update");
+      return block === undefined ? [] : named(blockReason(block));
+    });
+  }
+
+  /** `named` puts the path of a child before a line about it. */
+  #namedFamily(top: Store): { store: Store; named: (line: Reason) => Reason }[] {
+    const { open } = this.familyOf(top);
+    return open.map(({ store, path }) => ({
+      store,
+      named: (line) => (path === open[0]!.path ? line : reason`"${path}": ${line}`),
+    }));
   }
 
   /** All stores, parents before their children. */
@@ -465,11 +503,17 @@ export class NodeCore implements AsyncDisposable {
 
   /**
    * Raises the schema of the store to that of its type on this node. This cannot be undone. Throws if
-   * this node may not do it.
+   * this node may not do it. For `acceptChanges`, see `Store.acceptChanges`.
    */
-  async upgrade(store: Store): Promise<Upgrade> {
+  async upgrade(
+    store: Store,
+    { acceptChanges }: { acceptChanges?: boolean | undefined } = {},
+  ): Promise<Upgrade> {
     await this.migrate(store);
-    return await this.#parts.upgrades.apply(store);
+    if (acceptChanges !== true) return await this.#parts.upgrades.apply(store);
+    const upgrade = this.#parts.upgrades.plan(store);
+    await store.acceptChanges();
+    return upgrade;
   }
 
   /** See `Repairs.whenSwitched`. */

@@ -16,10 +16,10 @@ import type { NodeFeature } from "./feature.ts";
 
 export interface NodeOptions extends PartOptions {
   /** Puts more features before those of encryption and the account, for a keeper, a test or an experiment. */
-  readonly lastFeature?: ((parts: NodeParts) => NodeFeature | NodeFeature[]) | undefined;
+  readonly extraFeatures?: ((parts: NodeParts) => NodeFeature | NodeFeature[]) | undefined;
 }
 
-/** All parts of a node. No part gets this. It is for the node itself, and for what callers add with `lastFeature` and `service`. */
+/** All parts of a node. No part gets this. It is for the node itself, and for what callers add with `extraFeatures` and `service`. */
 export interface NodeParts extends NodePorts, StoreParts, SessionParts, DataParts, MemberParts, TopParts {
   /** Closes the sessions, then the transport, then the stores. */
   close(): Promise<void>;

@@ -63,6 +63,7 @@ export class Node extends NodeCore {
       adoption,
       pruning,
       holdings,
+      peerStates,
       files,
       fetchModes: parts.fetchModes,
       totals: parts.totals,
@@ -258,15 +259,16 @@ export class Node extends NodeCore {
   }
 
   async verify(store: Store, options: UpkeepOptions = {}): Promise<Verification & { peers: PeerVerdict[] }> {
-    const { clock, connector, membership, maintenance } = this.#parts;
+    const { clock, connector, membership, maintenance, peerStates } = this.#parts;
     const verification = await maintenance.run({ ...options, kind: "verify", storeId: store.id }, (watched) =>
       verifyStore(store, watched),
     );
-    const peers = membership.peersOf(store);
-    return {
-      ...verification,
-      peers: await Promise.all(peers.map((peer) => compareWithPeer(store, peer, { clock, connector }))),
-    };
+    peerStates.compareReceipts(store);
+    const comparing = membership.peersOf(store).map(async (peer) => {
+      const found = await compareWithPeer(store, peer, { clock, connector });
+      return found.verdict === "unreachable" ? peerStates.byReceipt(store, peer) : found;
+    });
+    return { ...verification, peers: await Promise.all(comparing) };
   }
 
   /** Rebuilds a store, open or not, from the undamaged part of its log. An open store answers meanwhile. */

@@ -9,11 +9,11 @@ async function withClosedStore(mesh: Mesh) {
   const failed: unknown[] = [];
   const log: Log = (_level, _message, fields) => void failed.push(fields);
   let clock!: Clock;
-  const lastFeature = (parts: { clock: Clock }): [] => {
+  const extraFeatures = (parts: { clock: Clock }): [] => {
     ({ clock } = parts);
     return [];
   };
-  const node = await mesh.node("ann", { log, lastFeature });
+  const node = await mesh.node("ann", { log, extraFeatures });
   const store = await createRoot(node);
   await store.close();
   return { node, store, clock, failed };

@@ -16,10 +16,10 @@ afterEach(() => void vi.restoreAllMocks());
 describe("the feature in recipes.md", () => {
   it("sends a new frame and gives a finding, and leaves a node without it alone", async () => {
     declareUptime();
-    const lastFeature = uptimeOfTheDocument();
+    const extraFeatures = uptimeOfTheDocument();
     await using mesh = new Mesh();
-    const ann = await mesh.node("ann", { lastFeature });
-    const ben = await mesh.node("ben", { lastFeature });
+    const ann = await mesh.node("ann", { extraFeatures });
+    const ben = await mesh.node("ben", { extraFeatures });
     const old = await mesh.node("old");
     await ben.setName("ben");
     const notes = await createRoot(ann);
@@ -60,19 +60,19 @@ describe("the features of a node", () => {
       },
     };
     await using mesh = new Mesh();
-    const node = await mesh.node("ann", { lastFeature: () => refusing });
+    const node = await mesh.node("ann", { extraFeatures: () => refusing });
     await expect(createRoot(node)).rejects.toThrow("no guard");
     expect(node.entries()).toEqual([]);
   });
 });
 
 /** The example imports only types, so it runs as it is. */
-function uptimeOfTheDocument(): NodeOptions["lastFeature"] {
+function uptimeOfTheDocument(): NodeOptions["extraFeatures"] {
   const document = readFileSync(new URL("../../../docs/internals/recipes.md", import.meta.url), "utf8");
   const code = /## Add a feature.*?```ts\n(.*?)```/s.exec(document)![1]!;
   return runInThisContext(
     `(${stripTypeScriptTypes(code).replace("export ", "")})`,
-  ) as NodeOptions["lastFeature"];
+  ) as NodeOptions["extraFeatures"];
 }
 
 /** Stands in for the first step of the example, which changes sync.proto and generates its code again. */
@@ -93,5 +93,5 @@ function declareUptime(): void {
   const uint32 = 13;
   const uptime = new MessageType("Uptime", [{ no: 1, name: "seconds", kind: "scalar", T: uint32 }]);
   addField(sync.Frame, { no: 26, name: "uptime", kind: "message", oneof: "frame", T: () => uptime });
-  addField(sync.Hello, { no: 18, name: "uptime", kind: "scalar", opt: true, T: bool });
+  addField(sync.Hello, { no: 99, name: "uptime", kind: "scalar", opt: true, T: bool });
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { sha256, signerFromSeed, storeIdOf, utf8 } from "@lattice/model";
+import { sha256, signerFromSeed, storeIdOf, toHex, utf8 } from "@lattice/model";
 import { MemoryStorage } from "@lattice/storage";
 import { Inventory, INVENTORY_TABLES } from "../src/index.ts";
 
@@ -31,6 +31,18 @@ describe("an inventory", () => {
   ])("is corrupt if the row of a store is %s", (text) => {
     const inventory = inventoryWith("stores", id, utf8(text));
     expect(() => inventory.stores()).toThrow(expect.objectContaining({ code: "corrupt" }));
+  });
+
+  it("keeps requests to come back in their documented form, until their store goes", async () => {
+    const name = `asks-back/${toHex(id)}`;
+    const fixture = `${hash} 1700000000000 2`;
+    const inventory = inventoryWith("settings", utf8(name), utf8(`${fixture}\ndamaged`));
+    const requests = inventory.returnRequests(id);
+    expect(requests).toEqual([{ key: new Uint8Array(32), atMs: 1_700_000_000_000, grantCount: 2 }]);
+    inventory.putReturnRequests(id, requests);
+    expect(inventory.setting(name)).toBe(fixture);
+    await inventory.removeStores([id]);
+    expect(inventory.setting(name)).toBeUndefined();
   });
 
   it("reads rows from before members were stored in them", () => {

@@ -7,7 +7,8 @@ import { dirname, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { checkArguments, LatticeError } from "@lattice/model";
-import { isStoreType, type StoreType } from "@lattice/store";
+import { typesAmong, type StoreType } from "@lattice/store";
+import { hashModule } from "./hash-module.ts";
 import { readJson } from "./read-json.ts";
 import { shippedStoreTypes } from "./store-types.ts";
 
@@ -99,18 +100,20 @@ function packageIn(directory: string, given: string): TypeModule {
 }
 
 async function typesOf(module: TypeModule): Promise<readonly StoreType[]> {
-  const exported = await importModule(module);
+  const { exported, id } = await importModule(module);
   // Node puts the exports of a CommonJS module that it cannot name into the default export.
   const values = [exported, exported["default"]].flatMap((each) => Object.values(each ?? {}));
-  const types = new Set(values.filter(isStoreType));
-  if (types.size > 0) return [...types];
+  const types = typesAmong(values);
+  // Node runs a module only once in a process, so a type keeps the id of the text that it was made from.
+  for (const type of types) if (type.build === undefined) Reflect.set(type, "build", { id });
+  if (types.length > 0) return types;
   throw new LatticeError(
     "failed-precondition",
     `${module.module} does not export a store type: export the result of defineStore from @lattice/store`,
   );
 }
 
-async function importModule(module: TypeModule): Promise<Record<string, unknown>> {
+async function importModule(module: TypeModule): Promise<{ exported: Record<string, unknown>; id: string }> {
   const url = await urlOf(module);
   const path = fileURLToPath(url);
   if (!existsSync(path)) {
@@ -118,7 +121,7 @@ async function importModule(module: TypeModule): Promise<Record<string, unknown>
     throw notFound(module.module, `${path} does not exist${hint}`);
   }
   try {
-    return (await import(url)) as Record<string, unknown>;
+    return { id: hashModule(path), exported: (await import(url)) as Record<string, unknown> };
   } catch (error) {
     throw failed(module, error);
   }

@@ -44,7 +44,7 @@ import { NetworkReport } from "./network/network-report.ts";
 import { logEvents } from "./telemetry/node-log.ts";
 import { LateTransport } from "./network/late-transport.ts";
 import { listeningHosts, mayStartLater, networkSwitches, openTransport } from "./network/open-transport.ts";
-import { notSyncedText, tellFailure } from "./network/tell-failure.ts";
+import { notSyncedText, tellDifferences, tellFailure } from "./network/tell-failure.ts";
 import { gatherStoreTypes, type GatheredTypes } from "./remembered-modules.ts";
 import { guestCalls } from "./sharing/guest-calls.ts";
 import { Guests } from "./sharing/guests.ts";
@@ -175,6 +175,8 @@ export async function startRuntime(
       node.hurryIf(() => guests.hasAny);
       const tell = onNetworkFailure ?? ((cause: string) => tellFailure(notSyncedText(cause), options.log));
       for (const cause of hasStarted ? await node.lastSync() : []) tell(say(cause, options.wording));
+      // The command has `onNetworkFailure`, and has printed these with its replies.
+      if (hasStarted && onNetworkFailure === undefined) tellDifferences(node, options);
     });
     late?.throwIfFailed();
     const { tracing, log, wording } = options;

@@ -72,7 +72,7 @@ async function typesOfRemembered(
   } catch (error) {
     const { message } = LatticeError.from(error);
     warnings.push(
-      reason`${types.join(", ")} is not available: ${message}; ${advice("load-module", "load its module again")}`,
+      reason`${types.join(", ")} is not available: ${message}; ${advice("load-type", "load its module again")}`,
     );
     return [];
   }
@@ -87,9 +87,7 @@ function readRemembered(file: string, warnings: Reason[]): readonly RememberedMo
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
     const { message } = LatticeError.from(error);
-    warnings.push(
-      reason`${file} is ignored: ${message}; ${advice("reload-modules", "load the modules again")}`,
-    );
+    warnings.push(reason`${file} is ignored: ${message}; ${advice("load-type", "load the modules again")}`);
     return [];
   }
 }

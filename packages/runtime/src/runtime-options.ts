@@ -129,7 +129,7 @@ function checkBrowsers({ announce = [], browsers = false }: RuntimeOptions): voi
   if (browsers === false && announced.some(isForBrowsers))
     throw new LatticeError(
       "invalid-argument",
-      reason`the node announces an address for pages, but does not listen for them; ${advice("listen-for-pages", "set the option browsers")}`,
+      reason`the node announces an address for pages, but does not listen for them; ${advice("admit-pages", "set the option browsers")}`,
     );
   if (typeof browsers === "boolean") return;
   const { port = 1, carriers = [] } = browsers;

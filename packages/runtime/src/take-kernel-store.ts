@@ -1,5 +1,5 @@
 /** Lets a node start in a directory that `openStore` of the kernel has made. Both keep their key in `identity.key`. */
-import { assertNoUnfinishedCopy, readIdentitySeed } from "@lattice/kernel";
+import { assertNoRestoreWait, assertNoUnfinishedCopy, readIdentitySeed } from "@lattice/kernel";
 import { LatticeError, signerFromSeed, type PubKey } from "@lattice/model";
 import { borrowStore, Inventory, type Entry } from "@lattice/node";
 import type { ClaimedDirectory, Storage } from "@lattice/storage";
@@ -20,6 +20,7 @@ export async function takeKernelStore(
   { inventory: storage, lock, check }: TakeOptions,
 ): Promise<void> {
   assertNoUnfinishedCopy(directory);
+  assertNoRestoreWait(directory);
   const { identity } = dataPaths(directory);
   const inventory = new Inventory(storage);
   const onFound = (store: KernelStore, mayBeOf: (key: PubKey) => boolean): void => {

@@ -146,12 +146,14 @@ export function isCut({ system, state }: Store, id: IntentionId): boolean {
   return system.voidReason(id) === VoidReason.cut || state?.poisonReason(id) === PoisonReason.cut;
 }
 
-function describeAppOp({ type }: Store, app: weaver.AppOp | undefined): Description {
+function describeAppOp({ type }: Store, app: weaver.AppOp | undefined): Description | undefined {
+  // This is the fence of a version, and the raise before it has its own line.
+  if (type.oldestSchema !== undefined && app?.payload.length === 0) return undefined;
   if (type.describe === undefined || app === undefined || app.schema > type.schema) return UNKNOWN_CHANGE;
   if (binaryExcess(type.payload, app.payload) !== undefined) return UNKNOWN_CHANGE;
   const payload = decodePayload(type, app);
   try {
-    const result: unknown = payload === undefined ? [] : type.describe(payload);
+    const result: unknown = payload === undefined ? [] : type.describe(payload, app.schema);
     // Nobody waits for an async hook, so its rejection would end the process.
     if (result instanceof Promise) result.catch(() => undefined);
     const effects: unknown[] = Array.isArray(result) ? [...result] : [];

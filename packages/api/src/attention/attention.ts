@@ -16,7 +16,7 @@ import {
   say,
   type StoreId,
 } from "@lattice/model";
-import { LinkReminders, type Entry, type Node, type Standing } from "@lattice/node";
+import { LinkReminders, type Entry, type Node, type CopyStatus } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 import type { Finding } from "@lattice/model/internal/finding";
@@ -140,7 +140,7 @@ export class Attention {
     }
     if (root === undefined) return found;
     const ofRoot = this.#ofMembers(root, {
-      standings: report?.standings ?? [],
+      copyStatuses: report?.copyStatuses ?? [],
       peers: rootPeers,
       unconfirmedCount,
     });
@@ -173,18 +173,18 @@ export class Attention {
   #ofMembers(
     root: Store,
     {
-      standings,
+      copyStatuses,
       peers,
       unconfirmedCount,
-    }: { standings: readonly Standing[]; peers: readonly PeerFacts[]; unconfirmedCount: number },
+    }: { copyStatuses: readonly CopyStatus[]; peers: readonly PeerFacts[]; unconfirmedCount: number },
   ): Finding[] {
     const { nowMs } = this.#node;
     const before = this.#progress.get(root);
     const progress = new Map<string, { heldCount: number; sinceMs: number }>();
-    const concerns = standings.flatMap((standing): Finding[] => {
-      const concern = lagOf(standing, nowMs);
+    const concerns = copyStatuses.flatMap((copyStatus): Finding[] => {
+      const concern = lagOf(copyStatus, nowMs);
       if (concern === undefined) return [];
-      const { key, isOnline, isFull, activeMs, heldCount } = standing;
+      const { key, isOnline, isFull, activeMs, heldCount } = copyStatus;
       const known = before?.get(bytesKey(key));
       const sinceMs = known?.heldCount === heldCount ? known.sinceMs : nowMs;
       progress.set(bytesKey(key), { heldCount, sinceMs });
@@ -206,7 +206,7 @@ export class Attention {
       ];
     });
     this.#progress.set(root, progress);
-    return [...withOnlyHere(concerns, unconfirmedCount), ...standings.flatMap(notKeptBy)];
+    return [...withOnlyHere(concerns, unconfirmedCount), ...copyStatuses.flatMap(notKeptBy)];
   }
 }
 

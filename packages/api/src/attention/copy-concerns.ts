@@ -1,19 +1,28 @@
 /** Puts into words what custody knows about the copies of a root store and those below it. */
 import { advice, counted, reason, say } from "@lattice/model";
-import { hasAllWrites, type PartReport, type Standing } from "@lattice/node";
+import { hasAllWrites, type PartReport, type CopyStatus } from "@lattice/node";
 import type { Finding } from "@lattice/model/internal/finding";
 import { memberLabel } from "../members/find-member.ts";
-import { lastSeenText } from "../members/standing-text.ts";
+import { lastSeenText } from "../members/copy-status-text.ts";
 
 /** Undefined if the holder has the same changes as this node, in all stores that both keep. */
-export function lagOf(standing: Standing, nowMs: number): Finding | undefined {
-  const { key: peer, isOnline, isAbsent, isAhead, isFull, outage, apart, lackedCount: count = 0 } = standing;
+export function lagOf(copyStatus: CopyStatus, nowMs: number): Finding | undefined {
+  const {
+    key: peer,
+    isOnline,
+    isAbsent,
+    isAhead,
+    isFull,
+    outage,
+    apart,
+    lackedCount: count = 0,
+  } = copyStatus;
   const about = (check: string, what: string): Finding => ({
     check,
     verdict: "warning",
     peer,
     count,
-    text: `${memberLabel(standing)} ${what}${isOnline ? "" : `, ${lastSeenText(standing, nowMs)}`}`,
+    text: `${memberLabel(copyStatus)} ${what}${isOnline ? "" : `, ${lastSeenText(copyStatus, nowMs)}`}`,
     ...(isFull && {
       remedy: outage
         ? `${outage}: tell its operator`
@@ -24,15 +33,15 @@ export function lagOf(standing: Standing, nowMs: number): Finding | undefined {
   if (count > 0) return about("member-behind", `lacks ${counted(count, "write")}`);
   if (apart.length > 0) return about("member-behind", `is on another checkpoint of ${storesText(apart)}`);
   if (isAhead) return about("member-ahead", "has writes that this node lacks");
-  if (hasAllWrites(standing)) return undefined;
+  if (hasAllWrites(copyStatus)) return undefined;
   return about("member-unknown", "has not confirmed what it holds");
 }
 
 /** A member may choose the stores that it keeps, so this is only a note. */
-export function notKeptBy(standing: Standing): Finding[] {
-  const { key: peer, isAbsent, notKept } = standing;
+export function notKeptBy(copyStatus: CopyStatus): Finding[] {
+  const { key: peer, isAbsent, notKept } = copyStatus;
   if (!isAbsent && notKept.length === 0) return [];
-  const text = `${memberLabel(standing)} does not keep ${isAbsent ? "this store" : storesText(notKept)}`;
+  const text = `${memberLabel(copyStatus)} does not keep ${isAbsent ? "this store" : storesText(notKept)}`;
   return [{ check: "not-kept", verdict: "note", peer, text }];
 }
 

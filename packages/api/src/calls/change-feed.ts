@@ -4,13 +4,18 @@ import type { NodeCore } from "@lattice/node";
 import type { StoreMethod } from "@lattice/store";
 import { FEED_CHECK_MS } from "../limits.ts";
 
+const FEED_REQUESTS: ReadonlySet<string> = new Set([
+  "lattice.rows.v1.ChangesRequest",
+  "lattice.logstore.v1.ChangesRequest",
+]);
+
 interface Feed {
   readonly signal: AbortSignal;
   readonly run: (signal: AbortSignal) => AsyncIterable<object>;
 }
 
 export function isFollowingFeed({ I }: StoreMethod["info"], request: { readonly follow?: boolean }): boolean {
-  return I.typeName === "lattice.rows.v1.ChangesRequest" && request.follow === true;
+  return FEED_REQUESTS.has(I.typeName) && request.follow === true;
 }
 
 /** Runs the feed, and throws once this node is no longer a member of the store. */

@@ -58,7 +58,10 @@ export async function restoreStore(
   return {
     ...fieldsOf(report),
     undoMs: BigInt(report.undoMs ?? 0),
-    warnings: [...sealedWarnings(report, WHO_RESTORES), ...(opened.isOpen ? node.storeWarnings(opened) : [])],
+    warnings: [
+      ...leftOutWarnings(report, WHO_RESTORES),
+      ...(opened.isOpen ? node.storeWarnings(opened) : []),
+    ],
   };
 }
 
@@ -75,7 +78,7 @@ export async function revertWrites(
     ...fieldsOf(report),
     keptCount: report.keptCount,
     kept: report.kept,
-    warnings: [...sealedWarnings(report, WHO_REVERTS), ...(opened.isOpen ? node.storeWarnings(opened) : [])],
+    warnings: [...leftOutWarnings(report, WHO_REVERTS), ...(opened.isOpen ? node.storeWarnings(opened) : [])],
   };
 }
 
@@ -98,10 +101,17 @@ function fieldsOf(report: RestoreReport): Omit<daemon.RestoreStoreReply, "undoMs
   };
 }
 
-function sealedWarnings({ sealedCount }: RestoreReport, remedy: string): string[] {
-  if (sealedCount === undefined) return [];
-  const rows = counted(sealedCount, "row of a circle is", "rows of circles are");
-  return [`${rows} left out: ${remedy}`];
+function leftOutWarnings({ sealedCount, hiddenCount }: RestoreReport, forCircles: string): string[] {
+  const warnings: string[] = [];
+  if (sealedCount !== undefined)
+    warnings.push(
+      `${counted(sealedCount, "row of a circle is", "rows of circles are")} left out: ${forCircles}`,
+    );
+  if (hiddenCount !== undefined)
+    warnings.push(
+      `${counted(hiddenCount, "row stays", "rows stay")} deleted with a parent: restore that first`,
+    );
+  return warnings;
 }
 
 function archivesOf(node: NodeCore, store: Store): { findArchive: ArchiveFinder } {

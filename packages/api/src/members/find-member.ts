@@ -153,7 +153,7 @@ export function findDevice(
   const ofPerson = labels.find((label) => label.startsWith(`${word} (`));
   const hint =
     (ofPerson === undefined ? didYouMean(word, labels) : `; did you mean "${ofPerson}"?`) ||
-    reason`; ${advice("list-devices", "see the list of devices")}`;
+    reason`; ${advice("list-members", "see the list of devices")}`;
   throw new LatticeError("not-found", reason`cannot ${purpose} "${word}": no such device${hint}`);
 }
 

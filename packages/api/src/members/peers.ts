@@ -22,7 +22,7 @@ import { keepersOf, namedHolders } from "../keepers/holders.ts";
 import { granterOf } from "./enrolment.ts";
 import { findDevices } from "./find-member.ts";
 import { pageOf, type PageOptions } from "../list-page.ts";
-import { copyText, standingText } from "./standing-text.ts";
+import { copyText, copyStatusText } from "./copy-status-text.ts";
 
 export async function listPeers(
   node: Node,
@@ -87,8 +87,8 @@ function personField(node: Node, store: Store, key: PubKey): Pick<daemon.Peer, "
 /** By `bytesKey`. */
 async function copyTexts(node: Node, store: Store): Promise<Map<string, string>> {
   if (node.departures.stateOf(store)?.kind === "left") return new Map();
-  const { standings } = await node.custody.report(store);
-  return new Map(standings.map((each) => [bytesKey(each.key), standingText(each, node.nowMs)]));
+  const { copyStatuses } = await node.custody.report(store);
+  return new Map(copyStatuses.map((each) => [bytesKey(each.key), copyStatusText(each, node.nowMs)]));
 }
 
 function toFormer(members: SystemState, { key, name }: Member): daemon.FormerMember {
@@ -170,16 +170,16 @@ async function copySteps(
   );
   const now = await node.pruning.settled(store);
   await node.custody.refresh(now);
-  const { standings } = await node.custody.report(now);
+  const { copyStatuses } = await node.custody.report(now);
   return new Map(
     ofChildren.map(([key, faults]) => {
-      const standing = standings.find((each) => bytesKey(each.key) === key);
-      if (standing === undefined || standing.verdict === "complete") return [key, faults];
-      const text = `it ${copyText(standing)}`;
-      const isFault = standing.verdict === "behind" || standing.verdict === "unknown";
-      const remedy = standing.outage
+      const copyStatus = copyStatuses.find((each) => bytesKey(each.key) === key);
+      if (copyStatus === undefined || copyStatus.verdict === "complete") return [key, faults];
+      const text = `it ${copyText(copyStatus)}`;
+      const isFault = copyStatus.verdict === "behind" || copyStatus.verdict === "unknown";
+      const remedy = copyStatus.outage
         ? "tell its operator"
-        : standing.isFull
+        : copyStatus.isFull
           ? "ask its operator for a larger token"
           : "";
       return [key, [...faults, isFault ? warning("copy", text, remedy) : ok("copy", text)]];
@@ -193,7 +193,7 @@ function assertNotFormer(members: SystemState, name: string): void {
   if (!members.members().some(hasName) && members.formerMembers().some(hasName))
     throw new LatticeError(
       "failed-precondition",
-      reason`${name} is no longer a member, so it does not sync: ${advice("readmit-to-sync", "readmit it first", name)}`,
+      reason`${name} is no longer a member, so it does not sync: ${advice("readmit", "readmit it first", name)}`,
     );
 }
 

@@ -10,12 +10,12 @@ import {
   type Reason,
 } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import type { CustodyReport, Node, PartReport, Standing } from "@lattice/node";
+import type { CustodyReport, Node, PartReport, CopyStatus } from "@lattice/node";
 import { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 import { KeyKind } from "@lattice/systemstore";
 import { openBoth } from "../teams/resolve-team.ts";
-import { standingText } from "./standing-text.ts";
+import { copyStatusText } from "./copy-status-text.ts";
 
 /** `awayMs` is 0 for the default. */
 export async function receiptsReply(
@@ -28,7 +28,7 @@ export async function receiptsReply(
     return daemon.ReceiptsReply.create({ summary: "the members have all your writes" });
   const report = await node.custody.report(store, { awayMs: awayMs || undefined });
   const names = node.membersOf(store);
-  const members = report.standings.map((each) => toMemberReceipt(each, node.nowMs));
+  const members = report.copyStatuses.map((each) => toMemberReceipt(each, node.nowMs));
   const noun = node.keepersOf(store).length === 0 ? "members" : "members and keepers";
   return {
     summary: joinReasons(
@@ -73,26 +73,26 @@ function authorCounts(node: Node, store: Store, member: Uint8Array): daemon.Auth
   return { authors: [...byAuthor.values()] };
 }
 
-function toMemberReceipt(standing: Standing, nowMs: number): daemon.MemberReceipt {
-  const { key, name, verdict, lackedCount, lackedFileCount, notKept, unconfirmed, apart } = standing;
+function toMemberReceipt(copyStatus: CopyStatus, nowMs: number): daemon.MemberReceipt {
+  const { key, name, verdict, lackedCount, lackedFileCount, notKept, unconfirmed, apart } = copyStatus;
   return {
     peer: key,
     name,
-    summary: standingText(standing, nowMs),
+    summary: copyStatusText(copyStatus, nowMs),
     verdict,
     ...(lackedCount !== undefined && { lackedCount: BigInt(lackedCount) }),
     ...(lackedFileCount > 0 && { lackedFileCount }),
     lackedStores: lackedCount === undefined ? [] : [...notKept, ...unconfirmed, ...apart],
-    absent: standing.isAbsent,
-    hasOwnWrites: standing.hasOwnWrites && !standing.isAbsent && notKept.length === 0,
-    live: standing.isOnline,
-    activeMs: BigInt(Math.floor(standing.activeMs)),
-    away: standing.isAway,
+    absent: copyStatus.isAbsent,
+    hasOwnWrites: copyStatus.hasOwnWrites && !copyStatus.isAbsent && notKept.length === 0,
+    live: copyStatus.isOnline,
+    activeMs: BigInt(Math.floor(copyStatus.activeMs)),
+    away: copyStatus.isAway,
   };
 }
 
 function writesText(
-  { parts, standings, unconfirmedCount }: CustodyReport,
+  { parts, copyStatuses, unconfirmedCount }: CustodyReport,
   members: readonly daemon.MemberReceipt[],
   noun: string,
 ): string {
@@ -102,9 +102,9 @@ function writesText(
     history.local.tips(author).some(({ seq }) => seq > 0),
   );
   if (written.length === 0) return "this node has not written yet";
-  const hasAll = ({ key }: Standing): boolean =>
+  const hasAll = ({ key }: CopyStatus): boolean =>
     written.every(({ copies }) => copies.get(bytesKey(key))?.hasOwnWrites === true);
-  const heldCount = 1 + standings.filter(hasAll).length;
+  const heldCount = 1 + copyStatuses.filter(hasAll).length;
   if (heldCount > members.length) return "everybody has your latest write";
   return heldCount === 1
     ? "each of your writes has a second copy"
@@ -127,10 +127,10 @@ function onlyHereText(parts: readonly PartReport[]): string {
 }
 
 /** In a store without other members, all files are only here. */
-function filesTexts({ parts, standings }: Pick<CustodyReport, "parts" | "standings">): Reason[] {
+function filesTexts({ parts, copyStatuses }: Pick<CustodyReport, "parts" | "copyStatuses">): Reason[] {
   const sum = (field: "onlyHereFileCount" | "lostFileCount"): number =>
     parts.reduce((total, part) => total + part[field], 0);
-  const onlyHere = standings.length === 0 ? 0 : sum("onlyHereFileCount");
+  const onlyHere = copyStatuses.length === 0 ? 0 : sum("onlyHereFileCount");
   const lost = sum("lostFileCount");
   const problem = parts.find(({ filesProblem }) => filesProblem !== "")?.filesProblem;
   return [
@@ -152,17 +152,17 @@ function closedTexts({ closed }: CustodyReport): string[] {
 
 function childrenOf({
   parts: [top, ...below],
-  standings,
+  copyStatuses,
   closed,
   absent,
 }: CustodyReport): WithReasons<daemon.ChildCopies>[] {
   // The data of a team has the team's path, and the summary covers it.
   const children = below.filter(({ path }) => path !== top?.path);
   const open = children.map((part) => {
-    const writes = part.unconfirmedCount > 0 && standings.length > 0 ? [onlyHereText([part])] : [];
+    const writes = part.unconfirmedCount > 0 && copyStatuses.length > 0 ? [onlyHereText([part])] : [];
     return {
       path: part.path,
-      summary: joinReasons([...writes, ...filesTexts({ parts: [part], standings })], "; "),
+      summary: joinReasons([...writes, ...filesTexts({ parts: [part], copyStatuses })], "; "),
     };
   });
   return [

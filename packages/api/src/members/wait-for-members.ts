@@ -18,7 +18,7 @@ import { checkedFile, filesOf } from "../files/content-handlers.ts";
 import { namedHolders } from "../keepers/holders.ts";
 import { openBoth, openData } from "../teams/resolve-team.ts";
 import { findDevices, memberLabel } from "./find-member.ts";
-import { REFUSES_DEVICE, standingText } from "./standing-text.ts";
+import { REFUSES_DEVICE, copyStatusText } from "./copy-status-text.ts";
 
 /** Longer numbers are the start of a key. */
 const COUNT = /^-?\d{1,7}$/;
@@ -193,14 +193,14 @@ async function explain(
   const held = new Set(holders.map(bytesKey));
   const wouldHelp = (key: PubKey): boolean =>
     heldCount(quorum, [...holders, key]) > heldCount(quorum, holders);
-  const { standings } = await node.custody.report(store);
-  const missing = standings.filter(({ key }) => !held.has(bytesKey(key)) && wouldHelp(key));
+  const { copyStatuses } = await node.custody.report(store);
+  const missing = copyStatuses.filter(({ key }) => !held.has(bytesKey(key)) && wouldHelp(key));
   const refusing = missing.filter(({ key }) => node.isRefusedBy(store, key));
   const texts = [
     ...refusing.map((each) => `${memberLabel(each)} ${REFUSES_DEVICE}`),
     ...missing
       .filter((each) => !refusing.includes(each))
-      .map((each) => `${memberLabel(each)} ${standingText(each, node.nowMs)}`),
+      .map((each) => `${memberLabel(each)} ${copyStatusText(each, node.nowMs)}`),
   ];
   const restCount = texts.length - EXPLAINED_COUNT_MAX;
   const shown = [...texts.slice(0, EXPLAINED_COUNT_MAX), ...(restCount > 0 ? [`and ${restCount} more`] : [])];

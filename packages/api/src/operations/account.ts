@@ -1,6 +1,7 @@
 /** The operations on the account of this node's person, and on its teams. The account tells its keepers by itself. */
+import { canHaveWindow } from "@lattice/kernel/internal";
 import { coded, codeIn, LatticeError, reason, reasonOf, storeIdOf, type Reason } from "@lattice/model";
-import { TeamCopier, type Account, type NodeCore, type TeamFailure } from "@lattice/node";
+import { TeamCopier, type Account, type Entry, type NodeCore, type TeamFailure } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 import { roleName } from "@lattice/systemstore";
@@ -34,7 +35,8 @@ export const account: Operations<"account"> = {
       const entry = await (
         await namedAccount(node, caller)
       ).createTeam({ ...wanted, mayShareName: caller.mayShareNames });
-      return { ...toStore(node, entry), warnings: node.nameClashes.of(entry) };
+      const warnings = [...node.nameClashes.of(entry), ...wholeHistoryNotes(entry)];
+      return { ...toStore(node, entry), warnings };
     },
   },
   copyTeam: {
@@ -205,6 +207,11 @@ export const account: Operations<"account"> = {
 export async function namedAccount(node: NodeCore, { hostName = "" }: Caller): Promise<Account> {
   if (node.name === "" && hostName !== "") await node.setName(hostName.slice(0, 64));
   return await node.account();
+}
+
+function wholeHistoryNotes({ store }: Entry): Reason[] {
+  if (store === undefined || canHaveWindow(store.type)) return [];
+  return [`the team keeps its whole history, because ${store.type.type} cannot have a window`];
 }
 
 function failureText({ team, error }: TeamFailure): Reason {

@@ -6,7 +6,7 @@ import type { daemon } from "@lattice/proto";
 import type { Member } from "@lattice/systemstore";
 import { keepersOf } from "../keepers/holders.ts";
 import { isKeyOf, KEY_DIGITS_MIN } from "../members/find-member.ts";
-import { keeperText } from "../members/standing-text.ts";
+import { keeperText } from "../members/copy-status-text.ts";
 import type { Operations } from "./operation.ts";
 
 const NOTHING = new Uint8Array(0);
@@ -90,7 +90,7 @@ function findKeeper(node: NodeCore, store: Store, word: string): Member {
 }
 
 function toKeeper(status: KeeperStatus, name: string): daemon.Keeper {
-  const { identity, addresses, isOnline, isOutdated, quota, lackedWriteCount, lackedFileCount, standing } =
+  const { identity, addresses, isOnline, isOutdated, quota, lackedWriteCount, lackedFileCount, copyStatus } =
     status;
   return {
     peer: identity,
@@ -99,14 +99,14 @@ function toKeeper(status: KeeperStatus, name: string): daemon.Keeper {
     live: isOnline || isOutdated,
     lackedCount: BigInt(lackedWriteCount),
     lackedFileCount,
-    verdict: standing.verdict,
-    summary: `${isOutdated ? "needs an update, " : ""}${keeperText(standing)}`,
+    verdict: copyStatus.verdict,
+    summary: `${isOutdated ? "needs an update, " : ""}${keeperText(copyStatus)}`,
     ...(quota && {
       quota: {
         usedSize: BigInt(quota.usedBytes),
         size: BigInt(quota.quotaBytes),
         full: quota.isFull,
-        ...(standing.outage && { outage: standing.outage }),
+        ...(copyStatus.outage && { outage: copyStatus.outage }),
       },
     }),
   };

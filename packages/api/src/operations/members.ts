@@ -131,13 +131,13 @@ export const members: Operations<"members"> = {
         untilMs: Number(untilMs) || undefined,
         isDryRun,
       };
-      const { stores } = await roles.keep(root, keeping, signal);
+      const { stores, warnings } = await roles.keep(root, keeping, signal);
       return {
         name: found.length > 1 ? found[0].personName : memberLabel(found[0]),
         stores: stores.map((each) =>
           toStoreCut({ ...each, elsewhereCount: 0, onlyMemberCount: 0, finalCount: 0 }),
         ),
-        warnings: [],
+        warnings,
       };
     },
   },

@@ -1,7 +1,7 @@
 /** Implements `StoreService`. */
 import { stateOf } from "@lattice/kernel/internal";
 import { LatticeError } from "@lattice/model";
-import { renameStore, type Node } from "@lattice/node";
+import { markKeysOf, renameStore, type Node } from "@lattice/node";
 import { daemon, StoreServiceClient } from "@lattice/proto";
 import type { ServiceHandlers } from "@lattice/rpc";
 import { implementService } from "@lattice/rpc/serving";
@@ -69,19 +69,25 @@ export function storeService(node: Node): ServiceHandlers<StoreServiceClient> {
     upgrade: async (request) => upgradeStore(node, openBoth(node, request.store), request),
     activity: (request, { signal }) => listActivity(node, request, signal),
     holders: (request, { signal }) => listHolders(node, request, signal),
-    digest: async ({ store }) => {
+    digest: async ({ store }, { signal }) => {
       const opened = node.open(store);
-      const { count, fingerprint } = opened.history.local.summary();
-      return {
-        digest: stateOf(opened).digest(),
-        tables: stateOf(opened)
-          .tableSums()
-          .map(({ table, sum }) => ({ table, rowCount: sum.count, sum: sum.sum() })),
-        intentionCount: BigInt(count),
-        fingerprint,
+      const state = stateOf(opened);
+      const read = (): daemon.DigestReply => {
+        const { count, fingerprint } = opened.history.local.summary();
+        return {
+          digest: state.digest(),
+          tables: state.tableSums().map(({ table, sum }) => ({ table, rowCount: sum.count, sum: sum.sum() })),
+          intentionCount: BigInt(count),
+          fingerprint,
+        };
       };
+      return await state.readComplete(read, { signal });
     },
     explain: async ({ store, subject }) => explain(node, node.open(store), subject),
+    markKeys: async ({ store, ...table }) => {
+      const opened = node.open(store);
+      return { keys: await markKeysOf(node.rootOf(opened), { ...table, storeId: opened.id }) };
+    },
     why: (request, { signal }) => why(node, request, signal),
     listPeers: async ({ store, ...paging }) => listPeers(node, node.open(store), paging),
     receipts: async ({ store, awayMs, refresh, brief, member }) => {

@@ -43,9 +43,13 @@ export function statusOf(
     role: roleName(root.roster.roleOf()),
     livePeers: node.livePeers(root),
     fingerprint: fingerprintOf(stores),
-    stateDigest: data.state?.digest() ?? new Uint8Array(0),
+    // Half a rebuild or a merge is no state that another node could have.
+    stateDigest: (data.gate.find("rebuilding") ? undefined : data.state?.digest()) ?? new Uint8Array(0),
     diskBytes: BigInt(sum((store) => node.diskBytes(store))),
-    warnings: distinct(stores.flatMap((store) => warningsOf(node, store))),
+    warnings: distinct([
+      ...stores.flatMap((store) => warningsOf(node, store)),
+      ...node.knownDifferences(root),
+    ]),
     writesPaused: blockReason(pauseOf(root) ?? pauseOf(data)),
     lastBackupMs: BigInt(node.exporter.lastBackupMs(entry.row.id)),
     receipts,

@@ -1,11 +1,11 @@
 /** Implements `StoreService.Sync`. */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, idText, type Reason } from "@lattice/model";
+import { equalBytes, idText, say, type Reason } from "@lattice/model";
 import type { Node } from "@lattice/node";
 import type { daemon } from "@lattice/proto";
 import type { WithReasons } from "@lattice/rpc";
 import { holderName } from "../keepers/holders.ts";
-import { REFUSES_DEVICE } from "../members/standing-text.ts";
+import { REFUSES_DEVICE } from "../members/copy-status-text.ts";
 import { betweenSwitches } from "../operations/between-switches.ts";
 import { openBoth } from "../teams/resolve-team.ts";
 import { distinct } from "./store-status.ts";
@@ -34,7 +34,11 @@ export async function syncStore(
   const untaken = (await node.untakenWrites(opened)).filter(
     ({ peer, isCertain }) => isCertain || hasAnswered(peer),
   );
-  const missing = [...untaken.map((each) => each.text), ...missingFiles];
+  const differences = isReached
+    ? await betweenSwitches(node, () => node.stateDifferences(node.open(idText(opened.id))))
+    : [];
+  const pauses = node.pauses(opened);
+  const missing = [...untaken.map((each) => each.text), ...missingFiles, ...differences, ...distinct(pauses)];
   const lacksWrites = (peer: Uint8Array): boolean => untaken.some((each) => equalBytes(each.peer, peer));
   // A refusal says more than the silence of another member, so it comes first.
   const refused = results.filter(({ peer, error }) => error !== "" && node.isRefusedBy(opened, peer));
@@ -42,8 +46,9 @@ export async function syncStore(
     ...refused.map((each) => ({ ...each, error: `it ${REFUSES_DEVICE}` })),
     ...results.filter((each) => !refused.includes(each)),
   ];
+  const warnings = stores.flatMap((store) => (store.isOpen ? node.storeWarnings(store) : []));
   return {
-    warnings: distinct(stores.flatMap((store) => (store.isOpen ? node.storeWarnings(store) : []))),
+    warnings: distinct(warnings.filter((warning) => !differences.some((each) => say(each) === say(warning)))),
     missing,
     peers: explained.map(({ peer, received, sent, same, error }) => ({
       peer,

@@ -10,11 +10,12 @@ const READINESS = { unknown: 0, ready: 1, waiting: 2 } as const;
 export async function upgradeStore(
   node: Node,
   stores: readonly Store[],
-  { dryRun }: Omit<daemon.UpgradeStoreRequest, "store">,
+  { dryRun, acceptChanges }: Omit<daemon.UpgradeStoreRequest, "store">,
 ): Promise<daemon.UpgradeStoreReply> {
   const store = stores[0]!;
   const upgrades: Upgrade[] = [];
-  for (const each of stores) upgrades.push(dryRun ? node.planUpgrade(each) : await node.upgrade(each));
+  for (const each of stores)
+    upgrades.push(dryRun ? node.planUpgrade(each) : await node.upgrade(each, { acceptChanges }));
   const { schema, members } = upgrades.reduce((a, b) => (b.schema.from < a.schema.from ? b : a));
   const names = node.membersOf(store);
   return {

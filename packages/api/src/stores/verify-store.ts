@@ -76,10 +76,11 @@ async function verifyOne(node: Node, store: Store, signal: AbortSignal): Promise
     rebuiltDigest,
     problems: [...reasons, ...(pruned?.problems ?? [])],
     warnings: pruned?.warnings ?? [],
-    peers: peers.map(({ peer, verdict }) => ({
+    peers: peers.map(({ peer, verdict, versions }) => ({
       peer,
       name: holderName(node, store, peer),
       verdict: VERDICTS[verdict],
+      ...(versions !== undefined && { versions }),
     })),
   };
 }
@@ -94,8 +95,8 @@ function problemsOf({ problems, stateDigest, rebuiltDigest, peers }: Reply, path
       ? [reason`the state does not match the log: ${advice("rebuild", "rebuild the store")} there`]
       : []),
     ...different.map(
-      ({ peer, name }) =>
-        `${memberLabel({ key: peer as PubKey, name: say(name) })} has the same writes but a different state`,
+      ({ peer, name, versions = "" }) =>
+        `${memberLabel({ key: peer as PubKey, name: say(name) })} has the same writes but a different state (${say(versions)})`,
     ),
   ].map((text) => reason`"${path}": ${text}`);
 }

@@ -28,6 +28,7 @@ const ROUTES: Readonly<Record<CallName, Route>> = {
   revert: "data",
   explain: "data",
   digest: "data",
+  markKeys: "data",
   prune: "data",
   erase: "data",
   keepArchives: "data",

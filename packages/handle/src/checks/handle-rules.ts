@@ -49,7 +49,7 @@ export const HANDLE_RULES: CallRules<StoreHandle<unknown>> = {
     ],
     keepWrites: [MEMBER, { signal }],
     link: [{ signal }],
-    upgrade: [{ signal }],
+    upgrade: [{ acceptChanges: "boolean?", signal }],
     keepers: [{ signal }],
     addKeeper: [{ token: "string?", keeper: "string?", signal }],
     removeKeeper: ["the keeper: string", { force, dryRun, signal }],

@@ -1,6 +1,6 @@
 /** Creates a team once, however often an app asks for it. */
 import { LatticeError } from "@lattice/model";
-import type { Entry, NodeCore } from "@lattice/node";
+import { teamWindowMs, type Entry, type NodeCore } from "@lattice/node";
 import type { Opened, TeamRequest } from "../calls.ts";
 import { infoOf } from "./find-store.ts";
 import type { Host } from "./host.ts";
@@ -46,8 +46,11 @@ async function createOnce(
     signal,
   );
   if (made !== undefined) return infoOf(node, node.resolve(made.id));
+  // The creation refuses an unknown type.
+  const storeType = node.types.find((each) => each.type === type);
+  const data = { name: child, type, windowMs: storeType && teamWindowMs(storeType, windowMs) };
   await usePhrase(node, phrase);
-  return infoOf(node, await node.createTeam({ name, type, child: { name: child, type, windowMs }, keeper }));
+  return infoOf(node, await node.createTeam({ name, type, child: data, keeper }));
 }
 
 /** The open root stores of this name and type that this device owns. */

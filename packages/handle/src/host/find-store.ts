@@ -42,8 +42,9 @@ export async function findArrivedStore(host: Host, wanted: Wanted, signal: Abort
     if (!node.hasAccount || LatticeError.from(error).code !== "not-found") throw error;
   }
   const account = await node.account();
-  // Another device may have added a team since the last run.
-  if (account.root !== undefined) await untilFirstSync(node, account.root);
+  // Since the last run, another device may have added a team, or an admin may have let this one back in.
+  const asked = [...(account.root === undefined ? [] : [account.root]), ...rootsThatRemoved(node)];
+  await Promise.all(asked.map(async (root) => await untilFirstSync(node, root)));
   if (account.whyTeamIsAwaited(wanted.store) !== undefined) await account.fetchBriefly(signal);
   try {
     return findStore(host, wanted);
@@ -54,6 +55,13 @@ export async function findArrivedStore(host: Host, wanted: Wanted, signal: Abort
     const why = account.whyTeamIsAwaited(wanted.store) ?? (isUnchecked && ACCOUNT_UNCHECKED);
     throw why ? new LatticeError("unavailable", why, { cause, details: { cause: "arriving" } }) : cause;
   }
+}
+
+function rootsThatRemoved(node: NodeCore): Store[] {
+  return node
+    .entries()
+    .flatMap(({ row, store }) => (row.parentHash === undefined && store !== undefined ? [store] : []))
+    .filter((root) => node.departures.stateOf(root)?.kind === "removed");
 }
 
 /** `store` is a name, a path, an id or the start of an id. Without it, finds the only root store of the type. */

@@ -188,8 +188,11 @@ function plainHandlers(host: Host): Handlers {
       }),
     rename: renaming(false),
     renamePerson: renaming(true),
-    upgrade: repeatable(async (store) => {
-      await node.upgrade(node.rootOf(opened(writable({ store }).store)));
+    upgrade: repeatable(async ({ store, acceptChanges }) => {
+      const own = opened(writable({ store }).store);
+      const data = node.dataChildOf(node.entryOf(own))?.store;
+      for (const each of data === undefined ? [own] : [own, data])
+        await node.upgrade(each, { acceptChanges });
     }),
     prune,
     forget: once(({ store, force }) => forget(host, resolve(host, store), force)),

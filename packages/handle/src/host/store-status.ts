@@ -50,9 +50,11 @@ export async function statusOf(host: Host, store: Store): Promise<StoreStatus> {
     (said) => said !== "",
   );
   const problems = warnings.filter((said) => typeof said !== "string").map((said) => problemIn(said));
+  const hasDifference = problems.some(({ code }) => code === "states-differ");
   return {
     isOnline: node.livePeers(store).length > 0,
-    isInSync: failedAmong(node, closed).length === 0 && parts.every(({ isInSync }) => isInSync),
+    isInSync:
+      !hasDifference && failedAmong(node, closed).length === 0 && parts.every(({ isInSync }) => isInSync),
     ...(parts.some(({ isFetching }) => isFetching) && { isFetching: true }),
     unconfirmedCount,
     unconfirmedFileCount: onlyHereFileCount,

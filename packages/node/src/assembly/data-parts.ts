@@ -45,7 +45,6 @@ export function makeDataParts(earlier: NodePorts & StoreParts & SessionParts, la
   const { inventory, name, catalog, clocks, repairs, stores, adoption, membership, startup } = earlier;
   const { connector, lastSeen, reach, totals } = earlier;
 
-  const upgrades = new Upgrades({ self, membership, inventory });
   const clockRepair = new ClockRepair({ clock, catalog, connector, clocks, inventory, startup });
   const clockWarnings = new ClockWarnings({ catalog, clocks, membership, clockRepair });
 
@@ -60,6 +59,12 @@ export function makeDataParts(earlier: NodePorts & StoreParts & SessionParts, la
     features,
     holderChanges,
     logged,
+  });
+  const upgrades = new Upgrades({
+    self,
+    membership,
+    inventory,
+    schemaByReceipt: (store, member) => receipts.exchangeOf(store).book.states.schemaOf(member),
   });
   const memberPorts = { clock, catalog, connector, membership, receipts };
   const holdings = new Holdings({ ...memberPorts, inventory, lastSeen });
@@ -108,7 +113,7 @@ export function makeDataParts(earlier: NodePorts & StoreParts & SessionParts, la
     files,
     // A sync can bring a checkpoint, after which the store is opened again.
     pruning: { settled: (store) => later().pruning.settled(store) },
-    // The standing of a keeper says whether it is full.
+    // The copy status of a keeper says whether it is full.
     quotas: {
       isFull: (family, keeper) => quotas().isFull(family, keeper),
       outageOf: (family, keeper) => quotas().outageOf(family, keeper),
@@ -130,7 +135,11 @@ export function makeDataParts(earlier: NodePorts & StoreParts & SessionParts, la
     files,
     copyGuard,
     custody,
-    partialJoins: new PartialJoins({ ...memberPorts, stores }),
+    partialJoins: new PartialJoins({
+      ...memberPorts,
+      stores,
+      pruning: { warnings: (store) => later().pruning.warnings(store) },
+    }),
     rebuilds,
     rebuildHolds,
     returns,

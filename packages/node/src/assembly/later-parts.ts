@@ -13,7 +13,7 @@ import type { Encryption } from "../features/secrecy/encryption/encryption.ts";
 
 interface LaterParts {
   readonly clockRepair: Pick<ClockRepair, "resume">;
-  readonly pruning: Pick<Pruning, "gapOf" | "settled">;
+  readonly pruning: Pick<Pruning, "gapOf" | "settled" | "warnings">;
   readonly encryption: Pick<Encryption, "typeOf" | "disguise" | "found" | "keepers" | "offerCircleKeys">;
   readonly admissions: Pick<Admissions, "invite">;
   readonly account: Pick<

@@ -54,7 +54,7 @@ export function listFeatures(
     parts.lastSeen,
     parts.peerStates,
     filesFeature({ files, fetchModes }),
-    sessionEvents({ events, membership, connector }),
+    sessionEvents({ events, membership, connector, peerStates: parts.peerStates }),
     parts.rebuildHolds,
     { onTick: () => stores.retryFailed() },
     adoption,

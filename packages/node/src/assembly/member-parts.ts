@@ -58,11 +58,11 @@ export function makeMemberParts(
       get exists() {
         return later().account.exists;
       },
-      adoptPhrase: (phrase) => later().account.adoptPhrase(phrase),
+      adoptPhrase: (phrase, force) => later().account.adoptPhrase(phrase, force),
     },
   });
 
-  const migration = new Migration({ clock, catalog, membership, holdings, startup, logged });
+  const migration = new Migration({ clock, catalog, membership, holdings, startup, upgrades, logged });
 
   const childCuts: ChildCuts = new ChildCuts({
     ...memberPorts,
@@ -159,6 +159,7 @@ export function makeMemberParts(
   });
   const peerStates = new PeerStates({
     membership,
+    receipts,
     compare: (store, peer) => compareWithPeer(store, peer, { clock, connector }),
     isOutdated: (store, peer) => upgrades.isOutdated(store, peer),
   });

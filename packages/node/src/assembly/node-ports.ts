@@ -24,7 +24,7 @@ import type { PruningLimits } from "../features/history/pruning/checkpointer.ts"
 import type { Keeping } from "../keeping.ts";
 import type { Secrets } from "../stores/inventory.ts";
 
-/** All options of a node except `lastFeature`, whose type depends on the parts. */
+/** All options of a node except `extraFeatures`, whose type depends on the parts. */
 export interface PartOptions {
   /** Returns the place of a store, which may not exist yet. */
   readonly placeOf: (id: StoreId) => StorePlace;

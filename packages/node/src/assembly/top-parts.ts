@@ -53,6 +53,7 @@ export function makeTopParts(
     clock,
     random,
     transport,
+    inventory,
     catalog,
     clocks,
     people,

@@ -1,7 +1,15 @@
 /** Syncs or compares one store with one peer, for a caller that waits for the result. */
-import { equalBytes, LatticeError, reasonOf, type Clock, type PubKey, type Reason } from "@lattice/model";
+import { LatticeError, reasonOf, type Clock, type PubKey, type Reason } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
-import { OUTDATED, peerDigest, type PeerDigest, type SyncSession } from "@lattice/sync";
+import { versionsText } from "@lattice/kernel/internal";
+import {
+  judgeDigest,
+  OUTDATED,
+  peerDigest,
+  type DigestVerdict,
+  type PeerDigest,
+  type SyncSession,
+} from "@lattice/sync";
 import type { Connector } from "./connector.ts";
 import { SYNC_ATTEMPTS_MAX, SYNC_WAIT_MS } from "../limits.ts";
 
@@ -22,8 +30,9 @@ export interface PeerSync {
 /** The result of one comparison with a peer. */
 export interface PeerVerdict {
   readonly peer: PubKey;
-  /** `partial`: both have the same set, but one of the states does not show all of it. */
-  readonly verdict: "same" | "other-set" | "different" | "partial" | "unreachable";
+  readonly verdict: DigestVerdict | "unreachable";
+  /** If the states differ: the versions and layouts of the store type on both nodes. */
+  readonly versions?: string;
 }
 
 /** The reason for aborting a wait that has ended. Without one, each abort would create an error with a stack. */
@@ -75,15 +84,19 @@ async function syncReleased(session: SyncSession): Promise<{ readonly same: bool
 
 /** Checks whether a peer has the same set and the same state. Never rejects. */
 export async function compareWithPeer(store: Store, peer: PubKey, ports: Ports): Promise<PeerVerdict> {
+  const merging = store.state?.whenMerged();
+  if (merging !== undefined) await merging;
   const session = ports.connector.session(store, peer);
   if (session === undefined) return { peer, verdict: "unreachable" };
   try {
-    const { sameSet, stateDigest, isPartial } = await askDigest(session, ports.clock);
-    if (!sameSet) return { peer, verdict: "other-set" };
+    const digest = await askDigest(session, ports.clock);
     // A keeper has no state.
-    if (!store.roster.can(peer, "read")) return { peer, verdict: "same" };
-    if (isPartial || !store.state?.isComplete) return { peer, verdict: "partial" };
-    return { peer, verdict: equalBytes(stateDigest, store.state.digest()) ? "same" : "different" };
+    if (digest.sameSet && !store.roster.can(peer, "read")) return { peer, verdict: "same" };
+    const verdict = judgeDigest(store, digest);
+    if (verdict !== "different") return { peer, verdict };
+    // This node's code may have changed unnoticed. If the replay fails, the difference is still reported.
+    store.checkCode().catch(() => undefined);
+    return { peer, verdict, versions: versionsText(store, digest.summary) };
   } catch {
     // The session has ended, or the peer is silent. The verdict says so.
     return { peer, verdict: "unreachable" };

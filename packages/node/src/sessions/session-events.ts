@@ -2,6 +2,8 @@
  * Publishes an event of the node when a peer connects, is in sync or disconnects, for people and programs that
  * watch. It also warns of members that must be updated before they can connect.
  */
+import type { Store } from "@lattice/kernel";
+import type { PubKey } from "@lattice/model";
 import { OUTDATED, type SyncSession } from "@lattice/sync";
 import type { NodeEventKind, NodeEvents } from "../events.ts";
 import type { NodeFeature } from "../feature.ts";
@@ -12,8 +14,9 @@ export function sessionEvents(parts: {
   events: NodeEvents;
   membership: Membership;
   connector: Connector;
+  peerStates: { isDifferent(store: Store, peer: PubKey): boolean };
 }): NodeFeature {
-  const { events, membership, connector } = parts;
+  const { events, membership, connector, peerStates } = parts;
   const publish = ({ store, peer }: SyncSession, kind: NodeEventKind, text: (name: string) => string): void =>
     events.publish({ kind, text: text(membership.labelOf(store, peer)), storeId: store.id, peer });
   return {
@@ -23,7 +26,12 @@ export function sessionEvents(parts: {
         .filter(({ peer }) => !membership.isKeeper(store, peer))
         .map(({ peer, message }) => `${membership.labelOf(store, peer)} needs an update: ${message}`),
     onSessionStarted: (session) => publish(session, "peer-connected", (name) => `${name} is connected`),
-    onSessionSame: (session) => publish(session, "synced", (name) => `in sync with ${name}`),
+    onSessionSame: (session) => {
+      const isDifferent = peerStates.isDifferent(session.store, session.peer);
+      publish(session, "synced", (name) =>
+        isDifferent ? `${name} has the same writes but a different state` : `in sync with ${name}`,
+      );
+    },
     onSessionEnded: (session) => {
       // If a newer session has replaced this one, the peer is still connected.
       if (connector.session(session.store, session.peer) === undefined)

@@ -36,7 +36,7 @@ export function derivedGenesis({
     random: { bytes: (count) => sha256(seed).slice(0, count) },
     parent: parent.hash,
     windowMs,
-    // A new layout must not change the id, so such a store is upgraded after its genesis.
-    schema: type.layoutOf && 1,
+    // A new version or layout must not change the id, so such a store is upgraded after its genesis.
+    schema: type.oldestSchema ?? (type.layoutOf && 1),
   });
 }

@@ -23,7 +23,7 @@ import {
 } from "@lattice/model";
 import type { Offered, Redating } from "@lattice/kernel";
 import { decodeBounded, sync } from "@lattice/proto";
-import { ENCRYPTED_PREFIX, splitTypeName } from "@lattice/kernel/internal";
+import { ENCRYPTED_PREFIX, splitTypeName, type MemberCode } from "@lattice/kernel/internal";
 import type { Storage } from "@lattice/storage";
 import type { PeerSoftware } from "@lattice/sync";
 import { errorLog, type Logged } from "../error-log.ts";
@@ -113,6 +113,15 @@ export interface Software {
 
 export type SecretName = "account-phrase" | "account-move";
 
+/** A former member asks to come back. */
+export interface ReturnRequest {
+  /** The former key that a readmission would name. */
+  readonly key: PubKey;
+  readonly atMs: number;
+  /** How many grants the key had then. A further grant answers the request, even if it is revoked again. */
+  readonly grantCount: number;
+}
+
 /** Holds the settings that can contain a recovery phrase. A database would keep deleted ones in its unused space. */
 export interface Secrets {
   read(name: SecretName): string | undefined;
@@ -175,12 +184,13 @@ export class Inventory {
     this.#storage.transaction((table) => {
       const settings = table("settings");
       for (const id of ids) {
-        for (const gte of [receiptsKey(id), refusalsKey(id), keeperKey(id)].map(utf8))
+        for (const gte of [receiptsKey(id), refusalsKey(id), differencesKey(id), keeperKey(id)].map(utf8))
           for (const [key] of [...settings.range({ gte, lt: prefixEnd(gte)! })]) settings.delete(key);
         if (isNoted) settings.put(utf8(deletedKey(id)), new Uint8Array(0));
         settings.delete(utf8(nameKey(id)));
         settings.delete(utf8(backupKey(id)));
         settings.delete(utf8(unlistedKey(id)));
+        settings.delete(utf8(asksBackKey(id)));
         table("stores").delete(id);
       }
     });
@@ -294,6 +304,38 @@ export class Inventory {
     this.#storage.flush().catch(this.#onUnsaved);
   }
 
+  /** The members whose state of a store has differed from this node's, by `bytesKey`. A row is: schema u64 ‖ layout u64. */
+  differences(store: StoreId): Map<string, MemberCode> {
+    const gte = utf8(differencesKey(store));
+    const rows = [...this.#storage.table("settings").range({ gte, lt: prefixEnd(gte)! })];
+    const codeIn = (row: Uint8Array): MemberCode => ({ schema: readSeqBe(row), layout: readSeqBe(row, 8) });
+    return new Map(rows.map(([key, row]) => [bytesKey(key.subarray(gte.length)), codeIn(row)]));
+  }
+
+  /** An undefined code removes the difference. Returns before the write is durable, because the next comparison finds it again. */
+  putDifference(store: StoreId, member: PubKey, code: MemberCode | undefined): void {
+    const key = concatBytes(utf8(differencesKey(store)), member);
+    if (code === undefined) this.#storage.transaction((table) => table("settings").delete(key));
+    else this.#put("settings", key, concatBytes(u64be(code.schema), u64be(code.layout)));
+    this.#storage.flush().catch(this.#onUnsaved);
+  }
+
+  /** The requests of former members to come back into a root. A damaged line is skipped, because it is only a hint. */
+  returnRequests(root: StoreId): ReturnRequest[] {
+    return (this.setting(asksBackKey(root))?.split("\n") ?? []).flatMap((line) => {
+      const [, hex, atMs, grantCount] = /^([\da-f]{64}) (\d+) (\d+)$/.exec(line) ?? [];
+      return hex ? { key: fromHex(hex) as PubKey, atMs: Number(atMs), grantCount: Number(grantCount) } : [];
+    });
+  }
+
+  /** Returns before the write is durable. */
+  putReturnRequests(root: StoreId, requests: readonly ReturnRequest[]): void {
+    const lines = requests.map(
+      ({ key, atMs, grantCount }) => `${toHex(key)} ${Math.floor(atMs)} ${grantCount}`,
+    );
+    this.putSetting(asksBackKey(root), lines.join("\n")).catch(this.#onUnsaved);
+  }
+
   setting(name: string): string | undefined {
     const row = this.#storage.table("settings").get(utf8(name));
     return row === undefined ? undefined : new TextDecoder().decode(row);
@@ -349,6 +391,10 @@ function refusalsKey(store: StoreId): string {
   return `refusal/${toHex(store)}/`;
 }
 
+function differencesKey(store: StoreId): string {
+  return `difference/${toHex(store)}/`;
+}
+
 function draftKey(store: StoreId): string {
   return DRAFT_PREFIX + toHex(store);
 }
@@ -368,6 +414,10 @@ export function keeperKey(id: StoreId): string {
 
 function unlistedKey(id: StoreId): string {
   return `unlisted/${toHex(id)}`;
+}
+
+function asksBackKey(root: StoreId): string {
+  return `asks-back/${toHex(root)}`;
 }
 
 function backupKey(store: StoreId): string {

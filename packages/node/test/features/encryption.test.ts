@@ -192,7 +192,7 @@ describe("an encrypted store", () => {
     await using mesh = new Mesh();
     // Ann never passes keys on, as if only a keeper were online.
     const ann = await mesh.node("ann", {
-      lastFeature: () => ({ onAdmitted: ({ gate }) => gate.set("restored", () => ({ kind: "restored" })) }),
+      extraFeatures: () => ({ onAdmitted: ({ gate }) => gate.set("restored", () => ({ kind: "restored" })) }),
     });
     const ben = await mesh.node("ben");
     const root = await createRoot(ann, "team", ENCRYPTED);

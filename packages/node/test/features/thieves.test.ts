@@ -14,7 +14,6 @@ import {
   systemStep,
   type Step,
 } from "../../src/features/membership/people/key-chain.ts";
-import { closingsOf, closingSteps, needsClosing } from "../../src/features/membership/people/closings.ts";
 
 const INVITE = { kind: KeyKind.INVITE };
 
@@ -43,15 +42,6 @@ function stepDownAtOnce(root: Store, signer: Signer): Promise<unknown> {
 }
 
 describe("the removal of a stolen device", () => {
-  it("closes the invite that it has used", async () => {
-    await using mesh = new Mesh();
-    const { root, seat, phone, write, remove, invite } = await theft(mesh);
-    await ownActor(root).write([admission(invite, seat, INVITE)]);
-    await write(invite, admission(phone, seat, {}));
-    await remove();
-    expect(root.system.roleNow(invite.publicKey)).toBe(Role.UNSPECIFIED);
-  });
-
   it("keeps a chosen device, although the thief's use of the same invite has arrived first", async () => {
     await using mesh = new Mesh();
     const { ann, root, seat, phone, write, invite } = await theft(mesh);
@@ -84,17 +74,6 @@ describe("the removal of a stolen device", () => {
     expect(roles).toEqual([Role.UNSPECIFIED, Role.OWNER]);
   });
 
-  it("closes an invite that the thief has opened again", async () => {
-    await using mesh = new Mesh();
-    const { root, seat, phone, write, remove, invite } = await theft(mesh);
-    await ownActor(root).write([admission(phone, seat, {}), admission(invite, seat, INVITE)]);
-    await ownActor(root).write(closingSteps(root, invite.publicKey, mesh.random));
-    await write(phone, grantStep(root.system, invite.publicKey, { role: Role.OWNER }));
-    expect(root.system.roleNow(invite.publicKey)).toBe(Role.OWNER);
-    await remove();
-    expect(root.system.roleNow(invite.publicKey)).toBe(Role.UNSPECIFIED);
-  });
-
   it("takes the keys along that hide behind a back-dated step down", async () => {
     await using mesh = new Mesh();
     const { root, seat, phone, write, remove, invite } = await theft(mesh);
@@ -117,19 +96,6 @@ describe("the removal of a stolen device", () => {
     await remove();
     expect(ann.open("child").system.firstCuts()).toHaveLength(1);
   });
-
-  it("finds what it has added with an invite that shows in another person", async () => {
-    await using mesh = new Mesh();
-    const { root, seat, phone, write, remove, invite } = await theft(mesh);
-    const extra = mesh.signer("extra");
-    await ownActor(root).write([admission(phone, seat, {})]);
-    await write(phone, admission(invite, seat, INVITE));
-    await write(invite, admission(extra, seat, {}));
-    await write(phone, admission(invite, { ...seat, person: invite.publicKey }, INVITE));
-    await write(phone, ...closingSteps(root, invite.publicKey, mesh.random));
-    await remove();
-    expect(root.system.roleNow(extra.publicKey)).toBe(Role.UNSPECIFIED);
-  });
 });
 
 describe("the removal of a person", () => {
@@ -151,17 +117,6 @@ describe("the removal of a person", () => {
 });
 
 describe("an invite", () => {
-  it("does not need a closing by a junior, which would have no effect", async () => {
-    await using mesh = new Mesh();
-    const { root, seat, phone, invite } = await theft(mesh);
-    const key = invite.publicKey;
-    await ownActor(root).write([admission(invite, seat, INVITE), admission(phone, seat, {})]);
-    await stepDownAtOnce(root, invite);
-    expect(closingsOf(root.system, key)).toEqual([]);
-    const closers = [root.author, phone.publicKey];
-    expect(closers.map((closer) => needsClosing(root.system, { key, closer }))).toEqual([true, false]);
-  });
-
   it("cannot hide a person that has only a recovery key, even if that steps down", async () => {
     await using mesh = new Mesh();
     const { root, seat, write, invite } = await theft(mesh);

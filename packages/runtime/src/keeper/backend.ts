@@ -25,6 +25,8 @@ export interface BackendOptions {
    * a fleet does before its database learns the keys.
    */
   readonly keepDirectory: () => void;
+  /** Whether the path still leads to the directory that this process has locked. */
+  readonly isInPlace: () => boolean;
 }
 
 export type StartBackend = (options: Omit<KeeperOptions, "disk">, keys: KeeperKeys) => Promise<Backend>;
@@ -37,7 +39,9 @@ export interface Backend {
   /** The free space on the local disk. */
   freeBytes(): number;
   /** Makes a backup now. Rejects if the keeper has no directory for backups. */
-  backUp(): Promise<BackupReport>;
+  backUp(how: { readonly isNew: boolean }): Promise<BackupReport>;
+  /** Whether the backup could not be opened or written, and has not been complete since. */
+  isBackupFailing?(): boolean;
   /**
    * Whether a proxy should send connections to this process. `outage` describes a failure of the database, the bucket
    * or another process. Default: it is ready, and nothing fails.

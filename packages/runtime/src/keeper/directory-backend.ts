@@ -6,27 +6,30 @@
  * keeper. All that is added to `opened` is closed in reverse order, when the keeper stops or if its start fails.
  */
 import { gauge, type Metric } from "@lattice/http/metrics";
-import { Keeper, KeeperDirectory, type KeeperFigures } from "@lattice/keeper";
+import { findGraveLosses, Keeper, KeeperDirectory, type KeeperFigures } from "@lattice/keeper";
+import { LatticeError, type Wording } from "@lattice/model";
 import { SECOND_MS } from "@lattice/model/internal/time-units";
 import type { BackendOptions, StartBackend } from "./backend.ts";
 import { WatchedBackup } from "./backup/watched-backup.ts";
 import { assertNotOfFleet } from "./fleet/fleet-options.ts";
 
 export function directoryBackend(
-  backupDirectory: string | undefined,
-  { directory, opened }: BackendOptions,
+  { backupDirectory, wording }: { backupDirectory: string | undefined; wording: Wording | undefined },
+  { directory, opened, isInPlace }: BackendOptions,
 ): StartBackend {
   // A *fleet* is a keeper of several processes. Its teams are in a database, so here they would all seem lost.
   assertNotOfFleet(directory);
+  const [loss] = findGraveLosses(directory);
+  if (loss !== undefined) throw new LatticeError("failed-precondition", loss);
 
   return async (options, keys) => {
     const { random, log } = options;
     // This is undefined without a `backupDirectory`. The backup's disk may *hang*, and the keeper then goes on without
     // it.
-    const backup = await WatchedBackup.open({ directory, backupDirectory, keys, log });
+    const backup = await WatchedBackup.open({ directory, backupDirectory, keys, log, wording });
     opened.add(() => backup?.close());
 
-    const disk = new KeeperDirectory({ directory, backup, random, log });
+    const disk = new KeeperDirectory({ directory, isInPlace, backup, random, log });
     const keeper = new Keeper({ ...options, disk });
     opened.add(() => keeper.close());
 
@@ -34,7 +37,11 @@ export function directoryBackend(
       keeper,
       figures: () => keeper.figures(),
       freeBytes: () => disk.freeBytes(),
-      backUp: () => keeper.backUp(),
+      async backUp({ isNew }) {
+        if (isNew) await backup?.beginNew();
+        return await keeper.backUp();
+      },
+      isBackupFailing: () => backup?.isFailing === true,
       metrics: () => backupMetrics(keeper.figures()),
       // `openKeeper` calls this when all steps of the start have succeeded.
       noteStarted() {
@@ -57,6 +64,10 @@ function backupMetrics({ backupMs, isBackupStalled }: KeeperFigures): Metric[] {
       "Start of the last backup without an error, or 0.",
       backupMs / SECOND_MS,
     ),
-    gauge("lattice_keeper_backup_stalled", "1 while the backup does not answer.", Number(isBackupStalled)),
+    gauge(
+      "lattice_keeper_backup_stalled",
+      "1 while the backup is gone or does not answer.",
+      Number(isBackupStalled),
+    ),
   ];
 }

@@ -7,9 +7,14 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { replaceFile, type KeeperAddress } from "@lattice/keeper";
-import { fromHex, LatticeError, toHex, type PubKey } from "@lattice/model";
-import { claimDirectory, refuseOthersDirectory, type ClaimedDirectory } from "@lattice/storage";
+import { diskError, replaceFile, type KeeperAddress } from "@lattice/keeper";
+import { fromHex, LatticeError, systemErrorName, toHex, type PubKey } from "@lattice/model";
+import {
+  claimDirectory,
+  refuseMissingMount,
+  refuseOthersDirectory,
+  type ClaimedDirectory,
+} from "@lattice/storage";
 import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
 
 /** The private key that signs tokens. A service that signs people up needs only this and `ADDRESS_FILE`. */
@@ -18,14 +23,23 @@ export const TOKEN_KEY_FILE = "token.key";
 export const ADDRESS_FILE = "keeper.json";
 /** A copy of the keeper's identity and of the key for tokens, with a checksum. */
 export const KEYS_FILE = "keys.json";
+/** The place and the id of the keeper's backup. */
+export const REMEMBERED_BACKUP_FILE = "backed-up-to.json";
+/** That id, in the backup. */
+export const BACKUP_ID_FILE = "backup-id.json";
 
 /**
  * Creates the directory if necessary, and locks it. Unless the caller calls `keep`, releasing the lock removes the keys,
- * their copy and the address if they were created meanwhile. That cleans up after a failed start, in its backup too.
+ * their copy, the address and the backup's id if they were created meanwhile. That cleans up after a failed start, in its backup too.
  */
 export function lockKeeperDirectory(directory: string): ClaimedDirectory {
   refuseOthersDirectory(directory, { owner: "a keeper" });
-  const contents = [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE, ADDRESS_FILE, KEYS_FILE, `${KEYS_FILE}.spare`];
+  if (!existsSync(join(directory, KEEPER_IDENTITY_FILE))) refuseMissingMount(directory);
+  const sealed = [KEYS_FILE, REMEMBERED_BACKUP_FILE, BACKUP_ID_FILE].flatMap((name) => [
+    name,
+    `${name}.spare`,
+  ]);
+  const contents = [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE, ADDRESS_FILE, ...sealed];
   return claimDirectory({ directory, lock: "lattice.lock", whatToDo: "stop it first", contents });
 }
 
@@ -50,6 +64,7 @@ export function readAddress(directory: string): KeeperAddress {
   try {
     return decodeAddress(readFileSync(path, "utf8"));
   } catch (cause) {
+    if ((systemErrorName(cause) ?? "ENOENT") !== "ENOENT") throw diskError(cause, path);
     throw new LatticeError(
       "failed-precondition",
       existsSync(path)

@@ -155,7 +155,7 @@ export async function backUpKeys(directory: string, keys: KeeperKeys): Promise<s
   if (hasOtherIdentity(directory, keys))
     throw new LatticeError(
       "failed-precondition",
-      `${directory} has the backup of another keeper: choose another directory`,
+      `${directory} has the backup of another keeper: if that keeper should run here, mount its disk or restore it, and otherwise choose another directory`,
     );
 
   // `backupsIn` lists the directory itself and its *generations*, the dated copies from earlier days. Those get the

@@ -92,9 +92,10 @@ function health({ backend, load }: Sources): Answer {
   const outage = backend.health?.().outage;
   const { isDiskFull, damagedTeamCount } = backend.figures();
   if (outage !== undefined) return unavailable(outage);
-  if (isDiskFull) return unavailable("the disk is full or gone");
+  if (isDiskFull) return unavailable("the disk is full, read-only or gone");
   if (load.overload !== undefined) return unavailable(`overloaded, because ${load.overload}`);
   if (damagedTeamCount > 0) return unavailable("a team is damaged: see the log");
+  if (backend.isBackupFailing?.() === true) return unavailable("the backup fails: see the log");
   return OK;
 }
 

@@ -8,6 +8,7 @@
 import {
   decodeGrant,
   decodeKeeperToken,
+  diskError,
   type AccountFigures,
   type BackupReport,
   type Grant,
@@ -47,8 +48,11 @@ export interface KeeperOperations {
   unfinished(account: string, deletedTeams?: readonly string[]): Promise<string[]>;
   /** Reads all files, and begins the repair of damaged teams. Resolves with an empty list if all are whole. */
   verify(): Promise<TeamProblem[]>;
-  /** Backs up all teams now, and keeps that as a generation: a copy that later backups do not replace. */
-  backUp(): Promise<BackupReport>;
+  /**
+   * Backs up all teams now, and keeps that as a generation: a copy that later backups do not replace. Rejects while the
+   * directory lacks the backup that the keeper remembers. `isNew` begins a new one there, as on a new disk.
+   */
+  backUp(options?: { readonly isNew?: boolean }): Promise<BackupReport>;
 }
 
 export function operationsOf(
@@ -88,9 +92,18 @@ export function operationsOf(
     },
     // This asks the backend and not the keeper, because a backend with a database makes no backups, and must refuse
     // with its own advice.
-    backUp: () => backend.backUp(),
+    backUp: (options) => backend.backUp({ isNew: options?.isNew === true }),
   };
-  return checkCalls("", operations, OPERATION_RULES);
+  return checkCalls("", withDiskErrors(operations), OPERATION_RULES);
+}
+
+function withDiskErrors(operations: KeeperOperations): KeeperOperations {
+  const calls = Object.entries(operations) as [string, (...given: unknown[]) => Promise<unknown>][];
+  const explaining = calls.map(([name, call]) => [
+    name,
+    (...given: unknown[]) => call(...given).catch((error: unknown) => Promise.reject(diskError(error))),
+  ]);
+  return Object.fromEntries(explaining) as KeeperOperations;
 }
 
 const ACCOUNT = "the account: string";
@@ -107,7 +120,7 @@ const OPERATION_RULES: CallRules<KeeperOperations> = {
     revoke: ["the token or account: string"],
     unfinished: [ACCOUNT, "the deleted teams: array?"],
     verify: [],
-    backUp: [],
+    backUp: [{ isNew: "boolean?" }],
   },
   throwing: {},
 };

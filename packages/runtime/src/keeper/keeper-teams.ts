@@ -5,7 +5,7 @@
  * `keeperTeams` reads the records from a directory, and needs no running keeper. A running one answers with the same
  * type.
  */
-import { readRecords, type TeamRecord } from "@lattice/keeper";
+import { diskError, readRecords, type TeamRecord } from "@lattice/keeper";
 import { assertNotOfFleet } from "./fleet/fleet-options.ts";
 import { readAddress } from "./keeper-files.ts";
 
@@ -43,10 +43,14 @@ export function keeperTeams(dataDirectory: string): { teams: KeptTeam[]; warning
   assertNotOfFleet(dataDirectory);
 
   const warnings: string[] = [];
-  const records = readRecords(dataDirectory, (id, why) =>
-    warnings.push(`the record of team ${id} is unusable: ${why}`),
-  );
-  return { teams: records.map(keptTeamOf), warnings };
+  try {
+    const records = readRecords(dataDirectory, (id, why) =>
+      warnings.push(`the record of team ${id} is unusable: ${why}`),
+    );
+    return { teams: records.map(keptTeamOf), warnings };
+  } catch (error) {
+    throw diskError(error, dataDirectory);
+  }
 }
 
 export function keptTeamOf(record: TeamRecord): KeptTeam {

@@ -5,7 +5,7 @@
  * customer: all teams that are added with its tokens share one quota. Making a token only reads files of the keeper,
  * and registers nothing, so a service that signs people up can do it on another machine.
  */
-import { makeToken } from "@lattice/keeper";
+import { diskError, makeToken } from "@lattice/keeper";
 import { checkOptions, LatticeError, signerFromSeed } from "@lattice/model";
 import { DAY_MS } from "@lattice/model/internal/time-units";
 import { readAddress, TOKEN_KEY_FILE } from "./keeper-files.ts";
@@ -49,17 +49,25 @@ export function keeperToken(options: KeeperTokenOptions): string {
   assertCount("the lifetime of a token", expiresInMs, LIFE_MS_MAX);
 
   const address = readAddress(dataDirectory);
-  // Unlike the keeper's start, this never creates a key, because the keeper would refuse the tokens of a new one.
-  const seed = readTokenSeed(dataDirectory);
-  if (seed === undefined)
-    throw new LatticeError(
-      "failed-precondition",
-      `${dataDirectory} lacks ${TOKEN_KEY_FILE}: copy it from the keeper`,
-    );
+  const seed = tokenSeedIn(dataDirectory);
 
   const issuedMs = Date.now();
   const grant = { account, quotaBytes, teamCountMax, issuedMs, expiresMs: issuedMs + expiresInMs };
   return makeToken(address, { grant, tokenKey: signerFromSeed(seed) });
+}
+
+/** Unlike the keeper's start, this never creates a key, because the keeper would refuse the tokens of a new one. */
+function tokenSeedIn(directory: string): Uint8Array {
+  try {
+    const seed = readTokenSeed(directory);
+    if (seed !== undefined) return seed;
+  } catch (error) {
+    throw diskError(error, directory);
+  }
+  throw new LatticeError(
+    "failed-precondition",
+    `${directory} lacks ${TOKEN_KEY_FILE}: copy it from the keeper`,
+  );
 }
 
 /**

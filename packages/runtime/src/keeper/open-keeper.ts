@@ -6,9 +6,11 @@
  * operator's commands. If any step fails, it closes all that it has opened, and removes the keys that it has made,
  * unless a database may know them already.
  */
-import { resolve } from "node:path";
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
 import {
   checkPushOptions,
+  diskError,
   makeToken,
   type KeeperAddress,
   type KeeperFigures,
@@ -34,6 +36,7 @@ import {
 } from "@lattice/model";
 import { VERSION } from "@lattice/model/internal/version";
 import { DAY_MS } from "@lattice/model/internal/time-units";
+import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
 import type { NetworkOptions } from "../network/open-transport.ts";
 import { OpenedParts } from "../opened-parts.ts";
 import { checkNetworkOptions, NETWORK_RULES } from "../runtime-options.ts";
@@ -41,10 +44,11 @@ import type { Backend, BackendOptions, StartBackend } from "./backend.ts";
 import { directoryBackend } from "./directory-backend.ts";
 import { ENGINE_RULES, type FleetOptions } from "./fleet/fleet-options.ts";
 import { serveControl } from "./keeper-control.ts";
-import { lockKeeperDirectory, writeAddress } from "./keeper-files.ts";
+import { KEYS_FILE, lockKeeperDirectory, writeAddress } from "./keeper-files.ts";
 import { loadKeys, sealKeys, type KeeperKeys } from "./keeper-keys.ts";
 import { serveKeeperMetrics } from "./keeper-metrics.ts";
 import { operationsOf, type KeeperOperations } from "./keeper-operations.ts";
+import { checkKeeperSettings } from "./keeper-settings.ts";
 import { checkedLimits } from "./keeper-token.ts";
 import { openKeeperTransport } from "./keeper-transport.ts";
 import { KeeperLoad } from "./load/keeper-load.ts";
@@ -67,7 +71,8 @@ export interface OpenKeeperOptions extends Pick<NetworkOptions, "announce" | "re
   readonly quotaBytes?: number;
   readonly teamCountMax?: number;
   /**
-   * This directory gets a copy of the keys, and every hour a copy of each team that has changed. Default: no backups.
+   * This directory gets a copy of the keys, and every hour a copy of each team that has changed. The keeper remembers
+   * it, and later starts need it too. Default: no backups.
    */
   readonly backupDirectory?: string;
   /**
@@ -132,10 +137,12 @@ export async function openKeeper(options: OpenKeeperOptions): Promise<RunningKee
   const opened = new OpenedParts();
   try {
     return await start(options, allowList, opened);
-  } catch (error) {
+  } catch (cause) {
     // An error of the closing is dropped, because it would hide the one that explains the failure.
     await opened.close().catch(() => undefined);
-    if (!(error instanceof LatticeError)) throw error;
+    const error = diskError(cause, options.dataDirectory);
+    // Any other error is a bug, whose stack must stay.
+    if (error.code === "internal" && !(cause instanceof LatticeError)) throw cause;
     // The advice in the error gets the words of the calling program, such as the flags of the command.
     throw new LatticeError(error.code, reword(reasonOf(error), options.wording ?? {}), { cause: error });
   }
@@ -150,9 +157,16 @@ async function start(
   const { dataDirectory: directory, log } = options;
   const lock = lockKeeperDirectory(directory);
   opened.add(() => lock.release());
+  const isNew = ![KEEPER_IDENTITY_FILE, KEYS_FILE].some((name) => existsSync(join(directory, name)));
   const warnings: Reason[] = [];
   // Releasing the lock removes the keys that this start has made, unless `keep` was called.
-  const startup: BackendOptions = { directory, opened, warnings, keepDirectory: () => lock.keep() };
+  const startup: BackendOptions = {
+    directory,
+    opened,
+    warnings,
+    keepDirectory: () => lock.keep(),
+    isInPlace: () => lock.isInPlace(),
+  };
 
   const { backend, keys, address, load } = await serveTeams(options, allowList, startup);
   const metrics = options.metrics && (await serveKeeperMetrics(backend, { ...options.metrics, load }));
@@ -167,6 +181,13 @@ async function start(
   lock.keep();
   backend.noteStarted?.();
   const identity = toHex(address.identity);
+  // An unmounted disk looks like a first start, so only the operator can tell which it is.
+  if (isNew)
+    log?.(
+      "info",
+      "this is a new keeper: if it should have teams, stop it, and mount or restore its directory",
+      { data: directory },
+    );
   log?.("info", "keeper started", {
     keeper: identity,
     data: directory,
@@ -236,10 +257,14 @@ async function serveTeams(
 
 /** Lets the backend check the setup, and returns the function that starts it. */
 async function checkBackend(
-  { fleet, backupDirectory }: OpenKeeperOptions,
+  { fleet, backupDirectory, wording }: OpenKeeperOptions,
   startup: BackendOptions,
 ): Promise<StartBackend> {
-  if (fleet === undefined) return directoryBackend(backupDirectory, startup);
+  if (fleet === undefined)
+    return directoryBackend(
+      { backupDirectory: backupDirectory && resolve(backupDirectory), wording },
+      startup,
+    );
   if (backupDirectory !== undefined)
     throw new LatticeError(
       "invalid-argument",
@@ -300,13 +325,12 @@ function checkKeeperOptions(options: OpenKeeperOptions): void {
   });
   checkNetworkOptions("openKeeper", options);
 
-  const { dataDirectory, backupDirectory, push, checkEveryMs = DAY_MS } = options;
+  const { push, checkEveryMs = DAY_MS } = options;
   if (push !== undefined) checkPushOptions(push);
   // A fleet looks at an idle team only once a day, so it could not keep a shorter period.
   if (checkEveryMs < DAY_MS)
     throw new LatticeError("invalid-argument", `checkEveryMs must be at least a day, which is ${DAY_MS}`);
-  if (backupDirectory !== undefined && resolve(backupDirectory) === resolve(dataDirectory))
-    throw new LatticeError("invalid-argument", "the backup needs another directory than the data");
+  checkKeeperSettings(options);
 }
 
 /** Returns the nodes that need no token, with their limits. Throws if a key or a limit is invalid. */

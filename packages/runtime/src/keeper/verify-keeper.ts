@@ -5,21 +5,36 @@
  * If a keeper runs in the directory, it is asked to do the check itself, and then also begins to repair its teams.
  * Otherwise the files are read here. That repairs only the keeper's own small files, such as its keys.
  */
-import { existsSync } from "node:fs";
+import { statSync } from "node:fs";
 import { join, relative, sep } from "node:path";
-import { findDamage, findMissing, readRecords, type TeamProblem, type TeamRecord } from "@lattice/keeper";
-import { LatticeError } from "@lattice/model";
+import {
+  diskError,
+  findDamage,
+  findLostTerms,
+  findMissing,
+  readRecords,
+  type TeamProblem,
+  type TeamRecord,
+} from "@lattice/keeper";
+import { LatticeError, systemErrorName } from "@lattice/model";
+import type { ClaimedDirectory } from "@lattice/storage";
 import { KEEPER_IDENTITY_FILE } from "../data-directory.ts";
 import { isOfFleet } from "./fleet/fleet-options.ts";
 import { reachKeeper } from "./keeper-control.ts";
 import { KEYS_FILE, lockKeeperDirectory } from "./keeper-files.ts";
-import { verifyOwnFiles } from "./own-files.ts";
+import { problemOfKeeper, verifyOwnFiles } from "./own-files.ts";
 
 /** Resolves with the problems that it has found. The `team` of a problem is empty if it concerns the whole keeper. */
 export async function verifyKeeper(dataDirectory: string): Promise<TeamProblem[]> {
+  return await verifyDirectory(dataDirectory).catch((error: unknown) =>
+    Promise.reject(diskError(error, dataDirectory)),
+  );
+}
+
+async function verifyDirectory(dataDirectory: string): Promise<TeamProblem[]> {
   // Any of these is enough, because damage may have taken the others.
   const isOfKeeper = [KEEPER_IDENTITY_FILE, KEYS_FILE, "teams"].some((name) =>
-    existsSync(join(dataDirectory, name)),
+    statSync(join(dataDirectory, name), { throwIfNoEntry: false }),
   );
   if (!isOfKeeper)
     throw new LatticeError(
@@ -35,19 +50,28 @@ export async function verifyKeeper(dataDirectory: string): Promise<TeamProblem[]
     if (!isStopped || isOfFleet(dataDirectory)) throw error;
   }
 
-  // The lock keeps a keeper from starting while its files are read and repaired.
-  const lock = lockKeeperDirectory(dataDirectory);
+  const lock = lockUnlessReadOnly(dataDirectory);
   // Otherwise releasing the lock would remove a key that the check has restored.
-  lock.keep();
+  lock?.keep();
   try {
     return await verifyFiles(dataDirectory);
   } finally {
-    lock.release();
+    lock?.release();
+  }
+}
+
+/** The lock keeps a keeper from starting while its files are read and repaired. None can start on a read-only disk. */
+function lockUnlessReadOnly(directory: string): ClaimedDirectory | undefined {
+  try {
+    return lockKeeperDirectory(directory);
+  } catch (error) {
+    if (systemErrorName(LatticeError.from(error).cause) === "EROFS") return undefined;
+    throw error;
   }
 }
 
 async function verifyFiles(directory: string): Promise<TeamProblem[]> {
-  const problems = await verifyOwnFiles(directory);
+  const problems = [...findLostTerms(directory).map(problemOfKeeper), ...(await verifyOwnFiles(directory))];
 
   const teamsFolder = join(directory, "teams");
   // `withFiles` checks the files that members have uploaded too, and not only the databases.

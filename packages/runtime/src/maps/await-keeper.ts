@@ -13,8 +13,8 @@ export async function awaitKeeper(node: Node, root: Store): Promise<Reason[]> {
     holders.some((key) => node.isKeeper(root, key)) ? 0 : 1;
   for (let lackedBefore = Infinity; ;) {
     const statuses = await keepers.status(root);
-    if (statuses.some(({ standing }) => standing.verdict === "complete")) return [];
-    const taking = statuses.filter(({ isOnline, standing }) => isOnline && !standing.isFull);
+    if (statuses.some(({ copyStatus }) => copyStatus.verdict === "complete")) return [];
+    const taking = statuses.filter(({ isOnline, copyStatus }) => isOnline && !copyStatus.isFull);
     const lacked = Math.min(...taking.map((each) => each.lackedWriteCount + each.lackedFileCount));
     if (lacked >= lackedBefore) break;
     lackedBefore = lacked;

@@ -48,7 +48,7 @@ export class NetworkReport {
     const where = failures.map(({ host, code }) => `${host} (${code})`).join(", ");
     const remedy = failures.some(({ code }) => code === "EADDRINUSE")
       ? "let the program on UDP port 5353 share it (Avahi: disallow-other-stacks=no) and restart the node"
-      : reason`allow multicast there and restart the node, or ${advice("connect-by-hand", "connect to a member by its address")}`;
+      : reason`allow multicast there and restart the node, or ${advice("connect", "connect to a member by its address")}`;
     this.#note("discovery", [`cannot search for members at ${where}`, remedy], "failed");
   }
 

@@ -2,10 +2,20 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
-import { onTestFinished } from "vitest";
+import { afterAll, onTestFinished } from "vitest";
+import { bundledProgram } from "../../../../test/harness/bundled-program.ts";
 import type { SharedMap } from "../../src/index.ts";
 
 export const OFFLINE = { listen: [], discovery: false, portMapping: false };
+
+const SOURCE = join(import.meta.dirname, "evaluate.program.ts");
+let path = SOURCE;
+
+/** A test file that starts many programs calls this outside of its tests, so that they start sooner. */
+export function useBundle(): void {
+  path = bundledProgram(SOURCE);
+  afterAll(() => void (path = SOURCE));
+}
 
 export class Program {
   readonly #child: ChildProcess;
@@ -14,7 +24,7 @@ export class Program {
 
   constructor(folder: string) {
     const execArgv = ["--conditions=@lattice/source", "--no-warnings"];
-    this.#child = fork(join(import.meta.dirname, "evaluate.program.ts"), [folder], { execArgv });
+    this.#child = fork(path, [folder], { execArgv });
     this.exited = once(this.#child, "exit").then(([code]) => code);
     this.#child.on("message", ([id, value, error]: [number, unknown, object | null]) =>
       error === null ? this.#replies.get(id)!.resolve(value) : this.#replies.get(id)!.reject(error),

@@ -69,15 +69,15 @@ export function checkStore(facts: StoreFacts): Finding[] {
 }
 
 function* ofState({ paused, floatingCount, voidCount, aheadMs }: StoreFacts): Iterable<Finding> {
-  if (paused !== "")
-    yield { check: "paused", verdict: "problem", text: paused, remedy: "update this node's software" };
+  // The reason says what to do, which is not always an update.
+  if (paused !== "") yield { check: "paused", verdict: "problem", text: paused };
   if (floatingCount > 0)
     yield {
       check: "held-back",
       verdict: "warning",
       count: floatingCount,
       text: `${counted(floatingCount, "write is", "writes are")} held back`,
-      remedy: reason`${advice("sync", "sync")} to fetch what is missing; ${advice("list-held-writes", "the history lists them")}`,
+      remedy: reason`${advice("sync", "sync")} to fetch what is missing; ${advice("show-held-writes", "the history")} lists them`,
     };
   if (voidCount > 0)
     yield {

@@ -4,8 +4,6 @@
 export const MESSAGE_BYTES_MAX = 8 << 20;
 /** Largest accepted descriptor set: far above any real service, and below the largest message. */
 export const DESCRIPTORS_BYTES_MAX = 4 << 20;
-/** Largest frame of an export file. A batch has at most 2 MiB of intentions. */
-export const EXPORT_FRAME_BYTES_MAX = 4 << 20;
 /** Longest error message, in characters. */
 export const ERROR_TEXT_LENGTH_MAX = 1024;
 /** Longest error message in gRPC trailers, where one character can need 12 bytes. */

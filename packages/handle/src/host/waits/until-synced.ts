@@ -1,5 +1,6 @@
 import { betweenSwitches } from "@lattice/api/internal";
-import { LatticeError } from "@lattice/model";
+import { isBuiltIn } from "@lattice/kernel/internal";
+import { LatticeError, raceSignal } from "@lattice/model";
 import { foregroundTimers, pause } from "@lattice/model/internal/waiting";
 import type { SyncedRequest } from "../../calls.ts";
 import { SYNC_AGAIN_MS } from "../../limits.ts";
@@ -21,7 +22,8 @@ export async function untilSynced(
     assertMember(node, openedStore(host, id));
     const wasOnline = isOnline();
     const hasWrites = await node.custody.catchUp(openedStore(host, id), signal);
-    if (hasWrites && (withoutFiles || (await hasSyncedFiles(host, id, signal)))) return;
+    if (hasWrites && (withoutFiles || (await hasSyncedFiles(host, id, signal))))
+      return await compareStates(host, id, signal);
     // This device may have started a moment ago.
     if (!wasOnline) await waitUntil(isOnline, signal);
     if (!wait && (wasOnline || !isOnline()))
@@ -29,6 +31,19 @@ export async function untilSynced(
     if (wasOnline) await pause(foregroundTimers, SYNC_AGAIN_MS);
     signal.throwIfAborted();
   }
+}
+
+/** Sessions compare states too, but a short program has ended before a keeper passes on the receipts of the others. */
+async function compareStates(host: Host, id: string, signal: AbortSignal): Promise<void> {
+  const { node } = host;
+  const { open } = node.familyOf(openedStore(host, id));
+  // Only the code of a user's type can differ between members, so other stores need no further round trip.
+  if (open.every(({ store }) => isBuiltIn(store.type))) return;
+  // The status reports the differences.
+  await raceSignal(
+    betweenSwitches(node, () => node.stateDifferences(openedStore(host, id))),
+    { signal },
+  );
 }
 
 /** A file that no connected peer has is not waited for, because it may be lost for good. */

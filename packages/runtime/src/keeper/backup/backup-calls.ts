@@ -12,7 +12,7 @@
 import type { BackupFolder } from "@lattice/keeper";
 import { LatticeError, reasonOf, type ErrorCode, type Reason } from "@lattice/model";
 import type { copyLmdbFiles } from "@lattice/storage";
-import type { KeeperKeys } from "../keeper-keys.ts";
+import type { BackupClaim, ClaimedBackup } from "./claim-backup.ts";
 
 /**
  * The child offers the methods of a backup, and a few of its own. It lacks `isStalled` and `isBehind`, because only
@@ -20,10 +20,10 @@ import type { KeeperKeys } from "../keeper-keys.ts";
  */
 export interface BackupCalls extends Omit<BackupFolder, "isStalled" | "isBehind" | "check"> {
   /**
-   * Locks the backup in `to` for the keeper in `from`, and gives it the keys. It must succeed before any other call.
-   * Resolves with warnings for the operator. With `mustExist`, it begins no new backup.
+   * Locks the backup, and gives it the keys. It must succeed before any other call. A repetition changes nothing while
+   * that backup is in place.
    */
-  open(from: string, to: string, keys: KeeperKeys, how: { mustExist: boolean }): Promise<string[]>;
+  open(claim: BackupClaim): Promise<Omit<ClaimedBackup, "lock">>;
   /**
    * Unlocks the backup. `isKept` is false if the keeper has failed to start, and the keys that `open` has added are
    * then removed.

@@ -67,7 +67,12 @@ export class BackupProcess {
     // A process that could not be started reports only an error, and no exit.
     this.exited = new Promise((resolve) => this.#child.on("exit", resolve).on("error", resolve));
     // This does nothing if the child was killed on purpose.
-    void this.exited.then(() => this.fail("has lost its process"));
+    void this.exited.then(() => this.#fail("has lost its process"));
+  }
+
+  /** Whether the child was killed, or has ended by itself. */
+  get hasEnded(): boolean {
+    return this.#endError !== undefined;
   }
 
   call<Name extends CallName>(
@@ -105,7 +110,7 @@ export class BackupProcess {
   }
 
   /** Reports a fault to `onFault`, and kills the child. Does nothing if the child has ended already. */
-  fail(why: string): void {
+  #fail(why: string): void {
     if (this.#endError === undefined) this.kill(this.#onFault(why));
   }
 
@@ -130,7 +135,7 @@ export class BackupProcess {
     if (this.#pendingById.size === 0) return;
     this.#silentMs += TICK_MS;
     if (this.#silentMs >= SLOW_MS) for (const onSlow of this.#slowListeners) onSlow();
-    if (this.#silentMs >= this.#silentMsMax) this.fail("does not answer");
+    if (this.#silentMs >= this.#silentMsMax) this.#fail("does not answer");
   }
 
   #receive(report: Report): void {

@@ -6,15 +6,19 @@
  * cannot be killed. So this process reports progress while it works, and the keeper kills it when the reports stop.
  */
 import { createHook } from "node:async_hooks";
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { DirectoryBackup } from "@lattice/keeper";
-import { LatticeError } from "@lattice/model";
-import { copyLmdbFiles, type ClaimedDirectory } from "@lattice/storage";
-import { KEEPER_IDENTITY_FILE } from "../../data-directory.ts";
-import { lockKeeperDirectory } from "../keeper-files.ts";
-import { backUpKeys } from "../keeper-keys.ts";
-import { failureOf, type BackupCalls, type Call, type Failure, type Report } from "./backup-calls.ts";
+import { DirectoryBackup, diskError } from "@lattice/keeper";
+import { isOutOfRoom, LatticeError } from "@lattice/model";
+import { copyLmdbFiles } from "@lattice/storage";
+import {
+  failureOf,
+  type BackupCalls,
+  type Call,
+  type CallName,
+  type Failure,
+  type Report,
+} from "./backup-calls.ts";
+import { assertIsBackup, claimBackup, type ClaimedBackup } from "./claim-backup.ts";
+import { backupIdIn } from "./remembered-backup.ts";
 
 /** The least time between a report and the next report of progress. */
 const PROGRESS_MS = 200;
@@ -26,30 +30,33 @@ const WORK_RESOURCE = /^FSREQ|^Immediate$/;
 
 /** For each copy of a database that waits for the keeper, by its target path: the function that ends that wait. */
 const endHoldByTarget = new Map<string, (failure: Failure | undefined) => void>();
-/** The call `open` sets these three. */
-let lock: ClaimedDirectory | undefined;
-let backup: DirectoryBackup | undefined;
-let opened: { readonly directory: string; readonly key: string | undefined } | undefined;
+/** The call `open` sets this. */
+let opened: (ClaimedBackup & { readonly directory: string; readonly backup: DirectoryBackup }) | undefined;
 let lastReportMs = 0;
 
 /** The calls that are not methods of `DirectoryBackup`. */
 const ownCalls: Omit<BackupCalls, keyof DirectoryBackup> = {
-  // `from` is the keeper's directory, and `to` that of the backup. A backup has the same layout, and so the same lock.
-  async open(from, to, keys, { mustExist }) {
-    if (mustExist && keyIn(to) === undefined) throw goneError(to);
-    lock = lockKeeperDirectory(to);
-    const warnings = await backUpKeys(to, keys);
-    backup = new DirectoryBackup(from, to, copyThroughKeeper);
-    opened = { directory: to, key: keyIn(to) };
-    return warnings;
+  async open(claim) {
+    const { from, to } = claim;
+    if (opened !== undefined && backupIdIn(to) === opened.id)
+      return { id: opened.id, completeMs: opened.completeMs, warnings: [] };
+
+    release(true);
+    const { lock, ...found } = await claimBackup(claim);
+    try {
+      opened = { ...found, lock, directory: to, backup: new DirectoryBackup(from, to, copyThroughKeeper) };
+      return found;
+    } catch (error) {
+      lock.release();
+      throw error;
+    }
   },
   /**
    * Releasing the lock removes the key files that `open` has created, unless `keep` was called. `isKept` is false only
    * if the keeper has failed to start.
    */
   async release(isKept) {
-    if (isKept) lock?.keep();
-    lock?.release();
+    release(isKept);
   },
   copyFiles: copyLmdbFiles,
   endHold: async (to, failure) => endHoldByTarget.get(to)?.(failure),
@@ -74,34 +81,44 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => u
 report({ kind: "progress" });
 
 async function answer({ id, name, args }: Call): Promise<void> {
-  // `backup` is set if it is needed, because the keeper calls its methods only after `open` has succeeded.
-  const target = (name in ownCalls ? ownCalls : backup) as BackupCalls;
   try {
-    // A check only reads, and must not keep the keeper from repairing its own files.
-    if (target !== ownCalls && name !== "check") assertSameBackup();
-    const value: unknown = await Reflect.apply(target[name], target, args);
+    const value: unknown = await (name in ownCalls ? apply(ownCalls, name, args) : callBackup(name, args));
     report({ kind: "result", id, value });
   } catch (error) {
-    report({ kind: "result", id, failure: failureOf(error) });
+    report({ kind: "result", id, failure: failureOf(explained(error)) });
   }
 }
 
-/** An unmounted disk leaves a path at which writes succeed, but reach no backup. The key tells the two apart. */
-function assertSameBackup(): void {
-  const { directory, key } = opened!;
-  if (keyIn(directory) !== key) throw goneError(directory);
+async function callBackup(name: CallName, args: unknown[]): Promise<unknown> {
+  if (opened === undefined) throw new LatticeError("unavailable", "the backup is not open: try again");
+  const { backup, directory, id } = opened;
+  // A check only reads, and must not keep the keeper from repairing its own files.
+  if (name === "check") return await apply(backup, name, args);
+
+  assertIsBackup(directory, id);
+  const value = await apply(backup, name, args);
+  // The disk may have gone during the call.
+  assertIsBackup(directory, id);
+  return value;
 }
 
-function keyIn(directory: string): string | undefined {
-  const path = join(directory, KEEPER_IDENTITY_FILE);
-  return existsSync(path) ? readFileSync(path, "hex") : undefined;
+function apply(target: object, name: CallName, args: unknown[]): Promise<unknown> {
+  return Reflect.apply((target as BackupCalls)[name], target, args) as Promise<unknown>;
 }
 
-function goneError(directory: string): LatticeError {
-  return new LatticeError(
-    "failed-precondition",
-    `${directory} is no longer this keeper's backup: mount its disk again, or restart the keeper to begin a new backup there`,
+/** An error for a full disk does not say which one, but its cause does. */
+function explained(error: unknown): LatticeError {
+  const { code, cause } = LatticeError.from(error);
+  return diskError(
+    code === "disk-full" && isOutOfRoom(cause) ? cause : error,
+    opened?.directory ?? "the backup",
   );
+}
+
+function release(isKept: boolean): void {
+  if (isKept) opened?.lock.keep();
+  opened?.lock.release();
+  opened = undefined;
 }
 
 /**

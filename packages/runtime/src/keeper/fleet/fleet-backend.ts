@@ -8,15 +8,27 @@
  */
 import { join } from "node:path";
 import { readRecords } from "@lattice/keeper";
-import { findKeeper, KeeperProcess, openTlsLinks, prepareEngines, type Engines } from "@lattice/keeper-fleet";
-import { advice, LatticeError, reason } from "@lattice/model";
+import {
+  assertNotMovedOut,
+  findKeeper,
+  KeeperProcess,
+  openTlsLinks,
+  prepareEngines,
+  refuseSecondDatabase,
+  type Engines,
+} from "@lattice/keeper-fleet";
+import { advice, LatticeError, reason, systemClock, type Reason } from "@lattice/model";
 import type { Backend, BackendOptions, StartBackend } from "../backend.ts";
 import { fleetMetrics } from "./fleet-metrics.ts";
 import { FLEET_FILE, isOfFleet, markAsOfFleet, type FleetOptions } from "./fleet-options.ts";
-import { assertHasKeys, openEngines, publicKeysOf, unfinishedImport } from "./open-engines.ts";
-
-/** A server can listen on these, but they name no machine that others could dial. */
-const WILDCARD_HOSTS = ["0.0.0.0", "::", ""];
+import {
+  assertHasKeys,
+  describeLostKey,
+  openEngines,
+  publicKeysOf,
+  unfinishedImport,
+} from "./open-engines.ts";
+import { checkPeerAddress } from "./peer-address.ts";
 
 const NO_BACKUP = reason`this keeper's teams are in a database: back that up, or ${advice("keeper-export", "export them")}`;
 
@@ -26,15 +38,10 @@ export async function fleetBackend(
 ): Promise<StartBackend> {
   // The other processes reach this one at `peer`. The default is enough only while all are on one machine.
   const { peer = { host: "127.0.0.1", port: 0 } } = fleet;
-  if (WILDCARD_HOSTS.includes(peer.host))
-    throw new LatticeError(
-      "invalid-argument",
-      `other processes cannot reach ${peer.host}: give the private address of this machine as its peer address`,
-    );
+  checkPeerAddress(peer);
 
-  // Teams in this directory would seem lost, unless they were imported. An import into the old keeper's own directory
-  // leaves them there, and marks the directory as that of a fleet. The callback ignores teams whose record is
-  // unreadable.
+  // Teams in this directory would seem lost, unless they were imported. An import leaves them in its source, and
+  // marks that directory as one of a fleet. The callback ignores teams whose record is unreadable.
   const hasLocalTeams = readRecords(directory, () => undefined).length > 0;
   if (hasLocalTeams && !isOfFleet(directory))
     throw new LatticeError(
@@ -45,7 +52,7 @@ export async function fleetBackend(
   const engines = await openEngines(fleet, warnings);
   // The bucket has nothing to close.
   opened.add(() => engines.database.close());
-  await assertEnginesFit(directory, engines);
+  await assertEnginesFit(directory, engines, warnings);
   // Nothing updates the imported copies, so data that a team erases later would stay in them.
   if (hasLocalTeams)
     warnings.push(
@@ -67,14 +74,20 @@ export async function fleetBackend(
     // The mark keeps a keeper without the engines from starting on this directory.
     await markAsOfFleet(directory);
 
-    const running = new KeeperProcess({ ...options, ...engines, links, directory: join(directory, "cache") });
+    const running = new KeeperProcess({
+      ...options,
+      ...engines,
+      links,
+      directory: join(directory, "cache"),
+      describeLostKey: () => describeLostKey(directory),
+    });
     opened.add(() => running.close());
     await running.start();
     return backendOf(running);
   };
 }
 
-async function assertEnginesFit(directory: string, engines: Engines): Promise<void> {
+async function assertEnginesFit(directory: string, engines: Engines, warnings: Reason[]): Promise<void> {
   const known = await findKeeper(engines);
   if (known === undefined) {
     // Empty engines are right for a new keeper, which then makes its keys.
@@ -86,8 +99,10 @@ async function assertEnginesFit(directory: string, engines: Engines): Promise<vo
   }
 
   if (known.awaitsImport) throw unfinishedImport();
+  await assertNotMovedOut(engines.database);
   // The keeper exists, so this process must have its keys already, and must not make others.
-  assertHasKeys(directory, engines);
+  warnings.push(...assertHasKeys(directory, engines));
+  await refuseSecondDatabase(engines, systemClock);
 }
 
 function backendOf(running: KeeperProcess): Backend {

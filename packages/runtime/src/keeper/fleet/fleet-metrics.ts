@@ -11,7 +11,7 @@ export function fleetMetrics(figures: FleetFigures, restored: Restored | undefin
     gauge("lattice_keeper_processes", "Processes that have a lease.", figures.processCount),
     gauge(
       "lattice_keeper_outage",
-      "1 if an engine or another process does not answer.",
+      "1 if an engine, another process or a file of this one fails.",
       Number(figures.outage !== undefined),
     ),
     gauge(

@@ -6,7 +6,7 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { replaceFile } from "@lattice/keeper";
+import { replaceFile, teamsIn } from "@lattice/keeper";
 import { advice, LatticeError, reason, type OptionRules } from "@lattice/model";
 
 /** Where a keeper on several machines has its teams (docs/run/keeper-fleet.md). */
@@ -70,6 +70,10 @@ export async function markAsOfFleet(directory: string): Promise<void> {
  */
 export function assertNotOfFleet(directory: string): void {
   if (!isOfFleet(directory)) return;
-  const text = reason`the teams of ${directory} are in a database: ${advice("keeper-engines", "start the keeper with its database and its bucket")}`;
+  // An import leaves the teams in its source. Only the operator knows whether those are still the latest.
+  const undoing = existsSync(teamsIn(directory))
+    ? `. If no process has run on that database, you can instead delete ${join(directory, FLEET_FILE)} to undo the import`
+    : "";
+  const text = reason`the teams of ${directory} are in a database: ${advice("keeper-engines", "start the keeper with its database and its bucket")}${undoing}`;
   throw new LatticeError("failed-precondition", text);
 }

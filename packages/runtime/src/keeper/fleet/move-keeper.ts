@@ -5,7 +5,7 @@
  * Both load their implementation only when they are called, so that other programs do not load the drivers for those
  * servers.
  */
-import type { TeamProblem } from "@lattice/keeper";
+import { diskError, type TeamProblem } from "@lattice/keeper";
 import { checkArguments } from "@lattice/model";
 import { ENGINE_RULES, type ImportOptions, type MoveOptions } from "./fleet-options.ts";
 
@@ -25,7 +25,7 @@ export interface MovedKeeper {
  * copies only what has changed. After the import of a backup, no process starts until the keeper itself is imported,
  * because the backup lacks its last writes. Nor does one start after an import with `problems`. `isFinal` waives both,
  * for a keeper that is lost or cannot be repaired. `unchangedCount` says how many teams an earlier import had copied
- * already.
+ * already. After an import of the keeper itself without problems, no keeper starts in `source` without the engines.
  */
 export async function importKeeper(
   source: string,
@@ -46,12 +46,13 @@ export async function importKeeper(
     ],
   );
   const { importTeams } = await import("./move-teams.ts");
-  return await importTeams(source, options);
+  return await importTeams(source, options).catch((error: unknown) => Promise.reject(diskError(error)));
 }
 
 /**
  * Writes a directory on which one process can start. If processes run meanwhile, it lacks their later writes, and
- * `isBackup` is set.
+ * `isBackup` is set. Otherwise the keeper has moved, and no process starts on the database again, unless the export has
+ * problems.
  */
 export async function exportKeeper(target: string, options: MoveOptions): Promise<MovedKeeper> {
   checkArguments(
@@ -60,5 +61,7 @@ export async function exportKeeper(target: string, options: MoveOptions): Promis
     ["the target: string", { ...ENGINE_RULES, dataDirectory: "string", signal: "signal?" }],
   );
   const { exportTeams } = await import("./move-teams.ts");
-  return await exportTeams(target, options);
+  return await exportTeams(target, options).catch((error: unknown) =>
+    Promise.reject(diskError(error, target)),
+  );
 }

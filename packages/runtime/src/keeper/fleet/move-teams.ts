@@ -12,8 +12,10 @@ import {
   exportDirectory,
   findKeeper,
   importDirectory,
+  markAsMovedOut,
   otherKeys,
   prepareEngines,
+  refuseSecondDatabase,
   type MoveReport,
 } from "@lattice/keeper-fleet";
 import { LatticeError, say, systemClock as clock, type Reason } from "@lattice/model";
@@ -32,7 +34,7 @@ export async function importTeams(
   { dataDirectory: directory, signal, isFinal = false, undoTokenKey, ...given }: ImportOptions,
 ): Promise<Moved> {
   const isInPlace = resolve(source) === resolve(directory);
-  // A directory that was imported in place belongs to a fleet, but still has its teams, and can be imported again.
+  // A directory that was imported belongs to a fleet, but still has its teams, and can be imported again.
   if (identityIn(source) === undefined || (isOfFleet(source) && !hasTeamsFolder(source)))
     throw refusal(
       `${source} has no keeper with its teams: choose the directory of one, or a generation of its backup`,
@@ -57,12 +59,18 @@ export async function importTeams(
     );
   if (known !== undefined && known.processCount > 0)
     throw refusal(`the keeper runs on ${engines.database.name}: stop all its processes first`);
-  if (known !== undefined)
+  if (known !== undefined) {
+    await refuseSecondDatabase(engines, clock);
     await assertNotOlder(source, engines, { awaitsImport: known.awaitsImport, isFinal });
+  }
 
   const preparation = { ...publicKeys, undoTokenKey, isForImport: true };
   warnings.push(...(await prepareEngines(engines, preparation, clock.now())));
-  const { warnings: teamWarnings, ...report } = await importDirectory(source, {
+  const {
+    warnings: teamWarnings,
+    isSourceBackup,
+    ...report
+  } = await importDirectory(source, {
     ...engines,
     clock,
     signal,
@@ -75,10 +83,12 @@ export async function importTeams(
   warnings.push(...(await backUpKeys(directory, keys)));
 
   // The mark keeps a keeper without engines from starting. A separate directory has no teams, so it always gets the
-  // mark. The source itself gets it only after a complete import of the keeper, not of a backup: after a problem, the
-  // old keeper must still start there to repair it, unless the import is final.
+  // mark. An import in place gives it only if it is complete, and not from a backup: after a problem, the old keeper
+  // must still start there to repair it, unless the import is final.
   const isComplete = isFinal || (report.problems.length === 0 && !report.isBackup);
   if (!isInPlace || isComplete) await markAsOfFleet(directory);
+  // A keeper that has moved must not start in its old place, where it would confirm writes that the fleet never gets.
+  if (!isSourceBackup && report.problems.length === 0) await markAsOfFleet(source);
   return { ...report, warnings: warnings.map((warning) => say(warning)) };
 }
 
@@ -132,6 +142,8 @@ export async function exportTeams(
     );
   // The keys come last, so that no keeper starts on a part of the teams.
   await backUpKeys(target, keys);
+  // After a problem, the fleet must still start, so that members can repair its teams.
+  if (!isBackup && report.problems.length === 0) await markAsMovedOut(engines.database, resolve(target));
   result.keep();
   return { ...report, isBackup, warnings: warnings.map((warning) => say(warning)) };
 }

@@ -64,16 +64,27 @@ function checkedKeys(name: string, keys: KeeperEngines["bucketKeys"]): KeeperEng
 
 /**
  * Throws unless the directory has both keys whole. For a keeper that exists, this must precede `loadKeys`, which would make
- * new ones.
+ * new ones. Returns a warning for each key that it has repaired.
  */
-export function assertHasKeys(directory: string, { database }: Engines): void {
+export function assertHasKeys(directory: string, { database }: Engines): string[] {
   // A key that the directory's spare copy can restore does not count as missing.
-  if (hasSealedKeys(directory)) repairKeys(directory);
-  const hasBoth = [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE].every(
-    (name) => statSync(join(directory, name), { throwIfNoEntry: false })?.size === SEED_BYTES,
-  );
+  const repairs = hasSealedKeys(directory) ? repairKeys(directory) : [];
   // This error tells the operator to copy both keys from another process.
-  if (!hasBoth) throw otherKeys(database);
+  if (lostKeyIn(directory) !== undefined) throw otherKeys(database);
+  return repairs;
+}
+
+/** Returns one line if a running process has lost the file of a key, alone or with its whole directory. */
+export function describeLostKey(directory: string): string | undefined {
+  const path = lostKeyIn(directory);
+  if (path === undefined) return undefined;
+  return `${path} is damaged or gone: mount its disk again, or copy it from another process, and then restart this one`;
+}
+
+function lostKeyIn(directory: string): string | undefined {
+  return [KEEPER_IDENTITY_FILE, TOKEN_KEY_FILE]
+    .map((name) => join(directory, name))
+    .find((path) => statSync(path, { throwIfNoEntry: false })?.size !== SEED_BYTES);
 }
 
 /** Returns the error for engines that await an import. */

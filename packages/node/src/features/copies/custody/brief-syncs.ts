@@ -6,6 +6,7 @@
  * A store without peers waits for nothing, and starts no network.
  */
 import type { Store } from "@lattice/kernel";
+import { isBuiltIn } from "@lattice/kernel/internal";
 import { bytesKey, raceSignal, steadyNow, withTimeout, type PubKey } from "@lattice/model";
 import { pause } from "@lattice/model/internal/waiting";
 import type { Logged } from "../../../error-log.ts";
@@ -34,6 +35,7 @@ export interface BriefSyncPorts extends CatchUpPorts, Pick<FileSyncPorts, "fetch
   readonly holdings: Holdings;
   readonly totals: Pick<SessionTotals, "filePieceCount">;
   readonly partialJoins: PartialJoins;
+  readonly peerStates: { differences(store: Store, reached: readonly PubKey[]): Promise<unknown> };
   readonly logged: Logged;
 }
 
@@ -61,8 +63,7 @@ export class BriefSyncs {
    */
   first(store: Store): Promise<void> | undefined {
     const key = bytesKey(store.id);
-    const sync = (): Promise<boolean> =>
-      this.#briefly(store, (signal) => catchUp(store, { ...this.#ports, signal }, "store"));
+    const sync = (): Promise<boolean> => this.#briefly(store, (signal) => this.#fetch(store, signal));
     const completion = this.#ports.partialJoins.whenWhole(store, sync);
     if (completion !== undefined) return completion;
     if (this.#firstSyncs.has(key)) return this.#firstSyncs.get(key);
@@ -73,6 +74,23 @@ export class BriefSyncs {
     );
     this.#firstSyncs.set(key, done);
     return done;
+  }
+
+  /** The states are compared at once, because after the program's first write no member has the same writes. */
+  async #fetch(given: Store, signal: AbortSignal): Promise<void> {
+    await catchUp(given, { ...this.#ports, signal }, "store");
+    const store = this.#ports.catalog.get(given.id)?.store;
+    if (store !== undefined) await this.#compareStates(store);
+  }
+
+  /** Also leaves the summary of this node's state with the peers, for the members that come later. */
+  async #compareStates(store: Store): Promise<void> {
+    const { connector, peerStates } = this.#ports;
+    // Only the code of a user's type can differ between members, so other stores need no further round trip.
+    if (!store.isOpen || isBuiltIn(store.type)) return;
+    const same = connector.sessions(store).flatMap(({ peer, isSame }) => (isSame ? [peer] : []));
+    const reached = same.filter((peer) => !this.#isStalled(peer));
+    await peerStates.differences(store, reached);
   }
 
   /** Whether a peer of this root is connected, or has been for an earlier sync of this run. */
@@ -147,9 +165,12 @@ export class BriefSyncs {
   readonly #isStalled = (peer: PubKey): boolean => this.#stalled.has(bytesKey(peer));
 
   /** Resolves with the store as it is open afterwards. */
-  async #catchUp(top: Store, signal: AbortSignal): Promise<Store> {
-    await catchUp(top, { ...this.#ports, signal, isSilent: this.#isStalled }, "family");
-    return this.#ports.catalog.get(top.id)?.store ?? top;
+  async #catchUp(given: Store, signal: AbortSignal): Promise<Store> {
+    const { catalog } = this.#ports;
+    await catchUp(given, { ...this.#ports, signal, isSilent: this.#isStalled }, "family");
+    const top = catalog.get(given.id)?.store ?? given;
+    await Promise.all(familyOf(catalog, top).open.map(({ store }) => this.#compareStates(store)));
+    return top;
   }
 
   async #exchange(given: Store, signal: AbortSignal): Promise<void> {

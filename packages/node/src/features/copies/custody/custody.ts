@@ -5,8 +5,8 @@
  * only if another member holds it too. Receipts say that for writes, and members are asked about files. This class joins
  * both, over a store and all below it.
  *
- * `report` says what is known, which can be old, with a standing for each holder. `wait` waits for more copies. A step that gives up a copy must not rely
- * on either: it goes through `CopyGuard`.
+ * `report` says what is known, which can be old, with a copy status for each holder. `wait` waits for more copies.
+ * A step that gives up a copy must not rely on either: it goes through `CopyGuard`.
  */
 import type { Files, StoreFiles } from "@lattice/files";
 import type { Store, Tip } from "@lattice/kernel";
@@ -29,7 +29,7 @@ import { catchUp, type CatchUpPorts } from "./catch-up.ts";
 import { CopyWait, type Waited, type WaitOptions } from "./copy-wait.ts";
 import { familyOf, type Family, type OpenPart } from "./family.ts";
 import type { HolderChanges, HolderListener } from "./holder-changes.ts";
-import { standingOf, type PartFacts, type Standing } from "./standing.ts";
+import { copyStatusOf, type PartFacts, type CopyStatus } from "./copy-status.ts";
 
 export interface CustodyOptions extends CatchUpPorts {
   readonly repairs: Repairs;
@@ -45,7 +45,7 @@ export interface CustodyOptions extends CatchUpPorts {
 
 export interface CustodyReport extends Pick<Family, "closed" | "absent"> {
   /** One for each other member, and for each keeper. */
-  readonly standings: readonly Standing[];
+  readonly copyStatuses: readonly CopyStatus[];
   /** See `StoreHoldings`. It is about the top store alone. */
   readonly stableFrontier: readonly Tip[];
   /** The top store comes first. */
@@ -114,14 +114,14 @@ export class Custody {
     const { members, stableFrontier } = holdings.of(top, { awayMs });
     const elsewhere = [...closed, ...absent].map(({ path }) => path);
     const stores = [catalog.rootOf(top)?.store ?? top, ...open.map(({ store }) => store)];
-    const standings = members.map((holder) => {
+    const copyStatuses = members.map((holder) => {
       const isKeeper = membership.isKeeper(top, holder.key);
       const isFull = isKeeper && quotas.isFull(stores, holder.key);
       const outage = isFull ? quotas.outageOf(stores, holder.key) : undefined;
-      return { ...standingOf(holder, { parts, elsewhere, isKeeper, isFull }), ...(outage && { outage }) };
+      return { ...copyStatusOf(holder, { parts, elsewhere, isKeeper, isFull }), ...(outage && { outage }) };
     });
     return {
-      standings,
+      copyStatuses,
       stableFrontier,
       parts,
       closed,

@@ -5,7 +5,7 @@
  * A join marks the root, and `Adoption` marks each child. The first session that catches up ends the mark.
  */
 import type { Store } from "@lattice/kernel";
-import { bytesKey, LatticeError } from "@lattice/model";
+import { bytesKey, LatticeError, reason, type Reason } from "@lattice/model";
 import { pause } from "@lattice/model/internal/waiting";
 import type { SyncSession } from "@lattice/sync";
 import type { NodeFeature } from "../../../feature.ts";
@@ -15,6 +15,10 @@ import type { MemberPorts } from "../receipts/member-ports.ts";
 
 interface PartialJoinsPorts extends MemberPorts {
   readonly stores: Stores;
+  readonly pruning: {
+    /** What keeps the store from syncing even with a peer that is online. */
+    warnings(store: Store): Reason[];
+  };
 }
 
 export class PartialJoins implements NodeFeature {
@@ -61,9 +65,13 @@ export class PartialJoins implements NodeFeature {
 
   #assertWhole(store: Store): void {
     if (!this.isPartial(store)) return;
+    const { catalog, pruning } = this.#ports;
+    const [cause = "try again while a member or a keeper is online"] = pruning.warnings(
+      catalog.get(store.id)?.store ?? store,
+    );
     throw new LatticeError(
       "unavailable",
-      "this device has only a part of the store, because its first sync has not finished: try again while a member or a keeper is online",
+      reason`this device has only a part of the store, because its first sync has not finished: ${cause}`,
       { details: { cause: "partial" } },
     );
   }

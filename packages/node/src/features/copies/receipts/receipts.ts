@@ -132,6 +132,10 @@ export class Receipts implements NodeFeature {
       clock: this.#options.clock,
       store,
       saved: this.#saved.load(store.id),
+      differences: {
+        load: () => this.#options.inventory.differences(store.id),
+        put: (member, code) => this.#options.inventory.putDifference(store.id, member, code),
+      },
       members: () => this.#options.membership.peersOf(store),
       isWithdrawn: () => this.isWithdrawn(store),
       onReceipt: (receipt) => {
@@ -141,6 +145,11 @@ export class Receipts implements NodeFeature {
         // A withdrawal is saved at once. Otherwise the member's earlier receipt would count again after a crash.
         this.#saved.save();
         void this.#options.features.emit("onAbsent", store, receipt.member);
+      },
+      onDifference: () => {
+        this.#options.holderChanges.note(store, "writes");
+        // This node's code may have changed unnoticed. If the replay fails, the difference is still reported.
+        store.checkCode().catch(() => undefined);
       },
       onFrame: (peer) => {
         this.#endDoubtIfRepeated(store, peer);

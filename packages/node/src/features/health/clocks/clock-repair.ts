@@ -142,7 +142,12 @@ export class ClockRepair implements NodeFeature {
   /** Asks the members for the time after this clock was set. Does not wait for peers that are busy sending. */
   async #ask(root: Store): Promise<void> {
     const { check } = this.#clockOf(root);
-    const answers = Promise.allSettled(this.#liveSessions(root).map((session) => session.syncNow()));
+    const askPeer = async (session: SyncSession): Promise<void> => {
+      await session.syncNow();
+      // A comparison from before the clock was set can end this one, without a current time.
+      if (check.isRight === undefined) await session.syncNow();
+    };
+    const answers = Promise.allSettled(this.#liveSessions(root).map(askPeer));
     await waitAtMost(this.#options.clock, CLOCK_ANSWER_MS, answers);
     if (check.isRight === undefined) check.noteUnanswered();
   }

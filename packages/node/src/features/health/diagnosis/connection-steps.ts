@@ -27,7 +27,7 @@ export interface ConnectionFacts extends Omit<PeeringStatus, "session"> {
   readonly obstacle: string | undefined;
 }
 
-const CONNECT = reason`${advice("connect-to-address", "connect to")} an address from ${advice("show-its-node", "its status")}`;
+const CONNECT = reason`${advice("connect", "connect to it")} with an address from ${advice("show-its-node", "its status")}`;
 const ELSEWHERE = reason`forward its port and ${advice("connect", "connect to it")}, or add a member that both can reach`;
 
 export function routeText(facts: ConnectionFacts): string {
@@ -109,7 +109,7 @@ function address({ addresses, ignored, isConnected, neighbours, failure }: Conne
     .filter((each) => scopeOf(each) === "private")
     .map(
       (each) =>
-        reason`${each}: not dialled, because it is private; within a VPN, ${advice("connect-privately", "connect to it by hand")}`,
+        reason`${each}: not dialled, because it is private; within a VPN, ${advice("connect", "connect to it by hand")}`,
     );
   if (addresses.length > 0)
     return { ...ok("address", `${counted(addresses.length, "address", "addresses")} to dial`), details };
@@ -254,7 +254,7 @@ function relayProblem(
   return problem(
     "dial",
     text,
-    reason`this node keeps trying through ${third}; if that fails, ${advice("diagnose-store", "check the sync")} there`,
+    reason`this node keeps trying through ${third}; if that fails, ${advice("diagnose-sync", "check the sync")} there`,
   );
 }
 

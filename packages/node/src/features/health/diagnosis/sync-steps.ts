@@ -33,13 +33,13 @@ export function frontierStep(
       return warning(
         "frontier",
         "the nodes are still exchanging writes",
-        reason`${advice("await-sync", "wait")} until they are done`,
+        reason`${advice("sync", "sync")} to wait until they are done`,
       );
     case "different":
       return warning(
         "frontier",
         "the nodes differ after a full exchange: somebody is writing, or one of them holds writes back",
-        reason`if the next steps are fine, ${advice("diagnose-store", "check the sync")} on ${name}`,
+        reason`if the next steps are fine, ${advice("diagnose-sync", "check the sync")} on ${name}`,
       );
     case "apart":
       return problem(
@@ -65,7 +65,7 @@ export function parentsStep({ history: { floating } }: Store, author?: PubKey): 
     .take(EXAMPLES_MAX)
     .map((intention) => `${shortHash(intention.hash)}: ${floating.reason(intention)}`)
     .toArray();
-  const remedy = reason`connect to a member that has what they wait for, or correct the clock; ${advice("list-held-writes", "see the floating writes")}`;
+  const remedy = reason`connect to a member that has what they wait for, or correct the clock; see ${advice("show-held-writes", "the floating writes")}`;
   return { ...problem("parents", `${counted(count, "write is", "writes are")} held back`, remedy), details };
 }
 

@@ -25,7 +25,8 @@ export function nodeWarnings(sources: WarningSources): Reason[] {
 
 export function entryWarnings(entry: Entry, { features }: Pick<WarningSources, "features">): Reason[] {
   const findings = entry.store === undefined ? [] : features.findings(entry.store);
-  return [...problemsOf(entry), ...findings];
+  const rebuilt = entry.store?.openingWarning;
+  return [...problemsOf(entry), ...(rebuilt === undefined ? [] : [rebuilt]), ...findings];
 }
 
 function problemsOf({ store, problem }: Entry): Reason[] {

@@ -2,7 +2,7 @@
 import { isUnavailable, type FileStatus, type StoreFiles } from "@lattice/files";
 import { bytesKey, HASH_BYTES, LatticeError, type FileRef } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
-import type { Rewrite } from "./copy-content.ts";
+import type { Rewrite } from "@lattice/kernel/internal/copy-content";
 
 interface Pair {
   readonly source: StoreFiles;

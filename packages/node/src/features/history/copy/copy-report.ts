@@ -20,8 +20,9 @@ export class CopyReport {
     ];
   }
 
+  /** The root and the data of a team have one path, and so may have the same note. */
   note(text: Reason): void {
-    this.#notes.push(text);
+    if (!this.#notes.some((each) => say(each) === say(text))) this.#notes.push(text);
   }
 
   lack(gap: Gap): void {

@@ -5,11 +5,14 @@
  * already have them.
  */
 import { advice, counted, LatticeError, reason, toHex, type Reason } from "@lattice/model";
-import { isJsonStoreType, type TeamCopy } from "@lattice/store";
+import type { TeamCopy } from "@lattice/store";
 import type { Files } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
-import { blockError, cipherOf } from "@lattice/kernel/internal";
+import { cipherOf } from "@lattice/kernel/internal";
+import { assertCopyable, jsonContentOf, rejectedCountIn } from "@lattice/kernel/internal/copy-checks";
+import { copyHistory, copyState, StateChanged, type Rewrite } from "@lattice/kernel/internal/copy-content";
 import { childrenOf, type ChildStore } from "../../../stores/children/child-stores.ts";
+import { isNamedAsData } from "../../../stores/children/data-child-name.ts";
 import type { Lifecycle } from "../../membership/lifecycle/lifecycle.ts";
 import type { Entry, StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { NameClashes } from "../../../stores/name-clashes.ts";
@@ -22,7 +25,6 @@ import {
 } from "../../membership/lifecycle/store-factory.ts";
 import { checkStoreName } from "../../../stores/store-name.ts";
 import type { FillTeam } from "../../secrecy/keepers/team-founder.ts";
-import { copyHistory, copyState, StateChanged, type Rewrite } from "./copy-content.ts";
 import { copyFiles, fetchFiles, recodeFiles } from "./copy-files.ts";
 import { hasMovedInto, hasUnmovedData } from "./move-notes.ts";
 import { CopyReport } from "./copy-report.ts";
@@ -159,7 +161,7 @@ class Copier {
 
   #survey(entry: Entry, store: Store): Original {
     const { catalog } = this.#options;
-    const path = catalog.pathOf(entry);
+    const path = this.#pathOf(entry);
     assertCopyable(store);
     this.#surveyWrites(entry, store);
     this.#report.lackData(path, notRecreatedIn(store));
@@ -181,13 +183,19 @@ class Copier {
     return { store, name: catalog.nameOf(entry), path, windowMs: store.history.windowMs, children };
   }
 
+  /** Users know the data of a team by the name of the team. */
+  #pathOf(entry: Entry): string {
+    const { catalog } = this.#options;
+    return catalog.pathOf(isNamedAsData(catalog, entry) ? catalog.parentOf(entry.row)! : entry);
+  }
+
   #isCut(child: Entry): boolean {
     const closure = this.#options.lifecycle.closureOf(child);
     return closure?.kind === "cut" && closure.origin.row === child.row;
   }
 
   #surveyWrites(entry: Entry, { type, history, gate }: Store): void {
-    const path = this.#options.catalog.pathOf(entry);
+    const path = this.#pathOf(entry);
     if (gate.find("locked"))
       this.#report.lack({
         what: `the writes in "${path}" whose key this node lacks`,
@@ -253,13 +261,16 @@ class Copier {
   async #copyContent({ store: from, path }: Original, to: Store, rewrite?: Rewrite): Promise<void> {
     const { readsAtOnce, relations, signal } = this.#options;
     const warn = (text: string): void => this.#report.note(`"${path}": ${text}`);
+    // A new store may start in an earlier version than the original has reached.
+    const schema = Math.min(from.system.schemaNow(), from.type.schema);
+    if (to.system.schemaNow() < schema) await to.raise({ schema });
     assertCopyable(from);
     const before = jsonContentOf(from);
     if (from.type.recreate === undefined) await copyHistory(from, to, { signal, rewrite });
     else await copyState(from, to, { readsAtOnce, relations, team: this.#team, warn, signal, rewrite });
     // Such data may have arrived since the survey.
     this.#report.lackData(path, notRecreatedIn(from));
-    const rejectedCount = to.status().poisonCount + (to.type.ordering?.refusedCount(to.state!.tables) ?? 0);
+    const rejectedCount = rejectedCountIn(to);
     if (rejectedCount > 0)
       this.#report.lack({
         what: `${counted(rejectedCount, "write")} of "${path}" that its type has rejected`,
@@ -281,21 +292,4 @@ function namesOfPeople({ system }: Store): Map<string, string> {
 
 function notRecreatedIn({ type, state }: Store): string | undefined {
   return type.notRecreated?.(state!.tables);
-}
-
-function jsonContentOf({ type, state }: Store): string | undefined {
-  return isJsonStoreType(type) ? type.json.contentOf(state!.tables) : undefined;
-}
-
-function assertCopyable({ type, isOpen, gate, history }: Store): void {
-  if (type.tracksSeen === true && type.recreate === undefined)
-    throw new LatticeError("unimplemented", `a ${type.type} cannot be copied: its type must define recreate`);
-  if (!isOpen) throw new LatticeError("unavailable", "the store was closed during the copy: copy it again");
-  if (type.recreate === undefined && history.snapshot !== undefined)
-    throw new LatticeError(
-      "unimplemented",
-      `a pruned ${type.type} cannot be copied, because its old writes are gone: its type must define recreate`,
-    );
-  const block = gate.find("importing") ?? gate.find("rebuilding") ?? gate.find("needs-update");
-  if (block !== undefined) throw blockError(block);
 }

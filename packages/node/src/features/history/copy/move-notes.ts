@@ -18,7 +18,7 @@ import { weaver } from "@lattice/proto";
 import { MoveOp, type MoveNote, type WriteRun } from "@lattice/proto/move";
 import type { StoreType } from "@lattice/store";
 import { mayAdminister, mayWrite } from "@lattice/systemstore";
-import { payloadOf } from "./copy-content.ts";
+import { payloadOf } from "@lattice/kernel/internal/copy-content";
 
 export type RootWrite = Pick<Intention, "id" | "author" | "seq">;
 

@@ -1,10 +1,14 @@
 /**
- * Finds what needs the user's attention in an account, and in each of its teams.
+ * Finds what needs the user's attention in an account, and in each of its teams. The node's status and the account's
+ * status show these *findings*.
  *
- * An account promises that one phrase brings back all teams of a person, and that one removal takes a stolen device out
- * of all of them. Each finding here is a gap in that promise. A node never closes such a gap unasked if the change
- * behind it may be a thief's, so the finding advises the user instead. The node's status and the account's status show
- * them.
+ * An *account* is an encrypted store that lists one person's teams and devices. It promises that one recovery phrase
+ * brings back all those teams, and that one removal takes a stolen device out of all of them. Each finding says where
+ * that promise fails. The change behind it may be a thief's, so the node does not repair it unasked, but advises the
+ * user.
+ *
+ * A *keeper* is a server that stores encrypted copies. A *root* is a store without a parent: a team, or the account
+ * itself.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, reason, storeIdOf, toHex, type PubKey, type Reason } from "@lattice/model";
@@ -31,7 +35,10 @@ import { isPersonOut } from "./teams/team-settings.ts";
 
 const KEYS_MISSING = reason`this device lacks keys of its account, and so may lack teams: start another device of yours, or ${advice("recover-account", "recover with the phrase")}`;
 
-/** `isAsked` says that the user has asked about the account, who may otherwise not know that there is one. */
+/**
+ * The findings about the account itself. `isAsked` is true if the user has asked for the account's status. Otherwise
+ * they may not know that they have an account.
+ */
 export function accountFindings(parts: AccountParts, { isAsked = false } = {}): Reason[] {
   const { own } = parts;
   const { root, whyEnded } = own;
@@ -40,10 +47,11 @@ export function accountFindings(parts: AccountParts, { isAsked = false } = {}): 
   // An unused account holds nothing that could be lost, so not even its unsaved phrase is worth a warning.
   if (root === undefined || own.isUnused) return [];
   return [
+    // An *implicit* account was created without the user's request, so its phrase is mentioned only if they ask.
     ...(whyUnsaved && (isAsked || !own.isImplicit) ? [whyUnsaved] : []),
     ...keeperFindings(parts, root),
     ...absentTeams(parts)
-      // A copy that does not open has a warning of its own among the node's.
+      // A copy that does not open already has a warning in the node's status.
       .filter(({ genesisHash }) => isAsked || !own.ports.catalog.byGenesis(genesisHash)?.problem)
       .map((listed) => teamMissing(parts, listed)),
     ...strangersIn(root).map(strangerInAccount),
@@ -52,14 +60,15 @@ export function accountFindings(parts: AccountParts, { isAsked = false } = {}): 
 }
 
 /**
- * A keeper holds an account only as the *guest* of a team that it holds, unless the account has a token of its own. The
- * keeper is *wanted* while either is true.
+ * Says why no keeper will go on holding the account. A keeper holds an account only as the *guest* of a team that it
+ * holds, unless the account has its own token there. The keeper is *wanted* if it holds such a team, or the account has
+ * such a token.
  */
 export function keeperFindings({ own, keepers }: AccountParts, root: Store): Reason[] {
   const present = own.ports.membership.keepersOf(root);
   const withToken = advice("keep-account", "give the account a token of its own");
   if (present.some((each) => keepers.isWanted(each))) return [];
-  // The teams are listed in encrypted notes, so a device that cannot read those knows of none.
+  // The teams are listed in encrypted notes, so a device that lacks the keys (`locked`) knows of no team.
   if (present.length > 0 && root.gate.find("locked")) return [KEYS_MISSING];
   if (present.length > 0) {
     const text = reason`no team of the account is on its keeper, which deletes it 30 days after the last has gone: join a team, or ${withToken}`;
@@ -82,11 +91,12 @@ function absentTeams({ own, joiner }: AccountParts): ListedTeam[] {
   return [...new Set([...missingTeams(own), ...left])];
 }
 
+/** Says why a team that the account lists is not on this device, and what to do. */
 export function teamMissing({ own, joiner }: AccountParts, listed: ListedTeam): Reason {
   if (joiner.isLeftBehind(listed)) return leftBehind(own, listed);
   const team = listed.name;
   if (isPersonOut(own.ports.inventory, listed.genesisHash)) {
-    // Only a recovery gets that answer, so this device does not hear of a later readmission.
+    // Only a recovery is told that the person is out, so this device does not hear of a later readmission.
     const text = reason`this device was last told that you are not in "${team}": if an admin has readmitted you, ${advice("recover-account", "enter with the phrase")}; if not, ${advice("leave-team", "leave it", team)}, or ${advice("ask-readmission", "ask an admin to readmit you")} first`;
     return coded("not-in-team", { team }, text);
   }
@@ -100,13 +110,17 @@ export function teamMissing({ own, joiner }: AccountParts, listed: ListedTeam): 
   return coded("team-missing", { team }, text);
 }
 
-/** A device that has left without the oldest phrase looks like one that was signed out, which may have been stolen. */
+/**
+ * This device has left the team without the person's oldest phrase. To the members, that looks like a sign-out, which a
+ * thief could have made. So only an admin can let the device back in.
+ */
 function leftBehind({ ports }: OwnAccount, { name: team }: ListedTeam): Reason {
   const key = shortForm(ports.self);
   const text = reason`this device has left "${team}" alone, and does not return by itself: if you are in the team on another device, ${advice("ask-readmission", "ask an admin to readmit this one", key)} by its key ${key}; if not, ${advice("leave-team", "leave it", team)}`;
   return coded("team-missing", { team }, text);
 }
 
+/** A *stranger* is a member of the account that belongs to another person. A thief can admit one. */
 function strangerInAccount(key: PubKey): Reason {
   const name = shortForm(key);
   const text = reason`${name} can read the account, but is not a device of its person: ${advice("remove-from-account", "remove it", name)}`;
@@ -126,8 +140,8 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
     .flatMap((device) => deviceStillInTeam(own, root, device));
   if (!own.hasTeam(root)) return stillInTeam;
 
-  // A device has *gone alone* if it has left the team, or was removed from it, without its person. `wasRemoved` adds
-  // that another key has done that. Only both together suggest a theft: a sign-out or the removal of the whole person
+  // A device has *gone alone* if it has left the team, or was removed from it, without its person. `wasRemoved` says
+  // that another key has removed it. Only both together suggest a theft: a sign-out or the removal of the whole person
   // does not.
   const stillInAccount = own.devices
     .filter((device) => hasGoneAlone(root.system, device) && wasRemoved(root, device))
@@ -143,7 +157,7 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
 }
 
 function deviceStillInTeam(own: OwnAccount, root: Store, key: PubKey): Reason[] {
-  // Only a lost phrase could remove such a device. Repeating the removal would fail each time, so the advice differs.
+  // In this team, only a phrase that the user has lost could remove the device. Repeating the removal would fail.
   if (outranksAccount(own, root, key)) return outrankedFindings(own, root, key);
   const device = own.nameOf(key);
   const remove = advice("remove-from-account", "remove it again", deviceSelector(own, key));
@@ -172,18 +186,20 @@ function addedByRemovedDevice(own: OwnAccount, root: Store): Reason[] {
   return [coded("team-doubtful", { team }, text)];
 }
 
+/** A recovery from another device or a backup may have missed the person's removal from the team. */
 function roleUnconfirmed(root: Store): Reason {
   const text = reason`your role is unconfirmed, because the recovery has used a copy that may be outdated: ${advice("sync", "sync")} when another person of the team is online; if they refuse this device, you were probably removed, and your writes do not count`;
   return coded("role-unconfirmed", { team: teamName(root) }, text);
 }
 
-/** A phrase *covers* a team if it has a recovery key there. */
+/** Warns unless the account's phrase *covers* the team: has a recovery key there, which can admit a new device. */
 export function notCoveredByPhrase(own: OwnAccount, root: Store): Reason[] {
   const { phraseKey } = own.notes;
-  // The phrase key is unknown while this node cannot decrypt the account's notes.
+  // The phrase's public key is unknown while this node cannot decrypt the account's notes.
   if (phraseKey === undefined || isCovered(root, phraseKey)) return [];
   // Another device has replaced the phrase, and `newerPhraseFindings` has the next step.
   if (own.hasTeam(root) && newerRecoveryKeys(own.notes, root).length > 0) return [];
+  // A team of an earlier release takes no phrase until an admin's node has *migrated* it to the present rules.
   const remedy = isMigrated(root) ? advice("save-account", "save the account") : NOT_MIGRATED;
   const text = reason`the account's phrase does not cover this team: ${remedy}`;
   return [coded("team-not-in-account", { team: teamName(root) }, text)];

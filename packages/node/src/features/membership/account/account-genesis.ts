@@ -1,6 +1,9 @@
 /**
  * Derives the genesis of an account's root store from the recovery phrase (accounts.md). Pure.
  *
+ * An *account* is an encrypted store that lists one person's teams and devices. A *genesis* is the first write of a
+ * store, and its hash identifies that store.
+ *
  * An ordinary genesis has a random nonce and the present time. Here the phrase fixes the signer and the nonce, and the
  * time is a constant. So a recovery needs no link to know which store to ask for, and two devices that create the
  * account separately get the same store.
@@ -21,13 +24,10 @@ import { keysOfPhrase, secretOfPhrase } from "../people/phrase/phrase.ts";
 
 const SEED_CONTEXT = utf8("lattice/account-key/1");
 const NONCE_CONTEXT = utf8("lattice/account-nonce/1");
-/**
- * An account's nonce has this length. `isPhraseKeyOf` refuses a shorter one, which would prove too little: an empty one
- * would fit every key.
- */
+/** An account's nonce has this length. A shorter one proves too little: an empty one would fit every key. */
 const NONCE_BYTES_MIN = 16;
 
-/** Every node has this store type. The root holds no values, because the account's notes are system ops. */
+/** Every node has this store type. The store holds no values, because the account's records are system ops. */
 export const ACCOUNT_TYPE = "core:kvstore";
 
 /** The seed of the account's recovery key, which signs the genesis. */
@@ -48,15 +48,16 @@ export function accountGenesis(phrase: string, type: StoreType): Offered & { has
     hlc: { tick: () => ACCOUNT_TIMESTAMP },
     // The nonce follows from the public key, so that `isPhraseKeyOf` can check it without the phrase.
     random: { bytes: (count) => nonceOf(keysOfPhrase(phrase).publicKey, count) },
-    // The signer is not a device, but the key that admits the first one. So the phrase outranks all devices.
+    // The signer is not a device, but the key that admits the first one. A key can remove only the younger keys of its
+    // person, so the phrase can remove every device, and no device can remove the phrase.
     isByRecoveryKey: true,
   });
 }
 
 /**
  * Whether this is the public key of the account's phrase. Devices read that key from a note in the account, and add it
- * to each new team. The genesis has a hash of it as its nonce, so a thief cannot note the key of another phrase, which
- * would then get into all future teams.
+ * to each new team. A thief could note the key of their own phrase, to get into all future teams. That fails here,
+ * because the nonce of the genesis is a hash of the true key.
  */
 export function isPhraseKeyOf({ history }: Store, phraseKey: Uint8Array): boolean {
   return isGenesisOfPhrase(history.genesis.intention, phraseKey);
@@ -68,7 +69,9 @@ export function isGenesisOfPhrase(genesis: Intention, phraseKey: Uint8Array): bo
   return nonce.length >= NONCE_BYTES_MIN && equalBytes(nonce, nonceOf(phraseKey, nonce.length));
 }
 
-/** Like `isGenesisOfPhrase`, for the encoded genesis in an export. Throws `invalid-argument` if the phrase is mistyped. */
+/**
+ * Like `isGenesisOfPhrase`, for the encoded genesis in an export. Throws `invalid-argument` if the phrase is mistyped.
+ */
 export function isAccountOfPhrase(genesisBody: Uint8Array, phrase: string): boolean {
   const { publicKey } = keysOfPhrase(phrase);
   const genesis = decodeIntention(genesisBody);

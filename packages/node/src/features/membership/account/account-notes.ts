@@ -1,11 +1,13 @@
 /**
- * Reads and writes the notes of an account: the encrypted records in its root that list the person's teams, and that
- * let their devices admit each other to those teams (accounts.md).
+ * Reads and writes the notes of an account: the encrypted records in a person's private root store (accounts.md). They
+ * list the person's teams, and let the person's devices admit each other to those teams.
  *
  * A note is a system op of a kind that the table of members ignores. Notes are only added, so a thief with a stolen
- * device cannot erase a *listing*, the note that names a team. A note is *cut* if its author was removed as of an
- * earlier time. That undoes a thief's notes, but can hit honest ones too. So a cut listing still leads to its team, and
- * a cut phrase key or former phrase still counts. Other cut notes have no effect.
+ * device cannot erase a *listing*, the note that names a team.
+ *
+ * A note is *cut* if its author was removed as of a time before the note. Say Ann removes her stolen phone as of
+ * Monday. That cuts the thief's notes, but also her own listing from Tuesday morning. So a cut listing still leads to
+ * its team, and a cut phrase key or former phrase still counts. Other cut notes have no effect.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf, keySourceOf, type KeySource, type Origin } from "@lattice/kernel/internal";
@@ -25,11 +27,14 @@ export interface Notes {
   readonly consents: ReadonlyMap<string, Uint8Array>;
   /** By the `bytesKey` of a genesis hash. */
   readonly teams: ReadonlyMap<string, ListedTeam>;
-  /** The `bytesKey` of each keeper that holds the account under a token of its own, and not as the guest of a team. */
+  /**
+   * The `bytesKey` of each keeper (a server for encrypted copies) that holds the account under the account's own token.
+   * Any other keeper holds the account only because it holds one of the teams.
+   */
   readonly ownKeepers: ReadonlySet<string>;
   /**
-   * The phrases of the person's earlier accounts. Cut notes count too: a device that has moved here with its old phrase
-   * may be stolen, and in its teams only that phrase outranks it.
+   * The phrases of the person's earlier accounts. Cut notes count too. A device that has moved here from such an
+   * account may be stolen, and in its teams only the earlier phrase can remove it.
    */
   readonly formerPhrases: readonly FormerPhraseNote[];
 }
@@ -50,8 +55,8 @@ export interface ListedTeam {
 }
 
 /**
- * A note with a link to a team. One that adds the team to the account has `devices`: those that its author may admit to
- * the team. One without them only renews the link.
+ * A note with a link to a team. A listing with `devices` adds the team to the account, and its author may admit those
+ * devices to the team. A listing without `devices` only renews the link.
  */
 interface Listing extends Omit<account.Listing, "link"> {
   readonly link: TeamLink;
@@ -146,12 +151,15 @@ export class AccountNotes {
     }
   }
 
-  /** A note decrypts only with this origin, so no other author can copy it, and no other ciphertext passes for one. */
+  /**
+   * A note decrypts only with this origin, so no other author can copy it, and no other ciphertext passes for a note.
+   */
   #originOf(author: PubKey): Origin {
     return { storeId: this.#root.id, author, purpose: "account" };
   }
 }
 
+/** Combines the notes, which are in the order of time. */
 function foldNotes(root: Store, written: readonly WrittenNote[]): Notes {
   let phraseKey: Uint8Array | undefined;
   const formerPhrases: FormerPhraseNote[] = [];
@@ -202,8 +210,8 @@ function teamOf(oldestFirst: readonly Listing[], isGone: boolean): ListedTeam {
 }
 
 /**
- * A thief can list any number of teams. So the teams that only removed devices have added come last, after even those
- * that are gone.
+ * A thief can list any number of teams, so those that only removed devices have added come last. Among the others,
+ * present teams come before those that the person has left.
  */
 function compareByImportance(a: ListedTeam, b: ListedTeam): number {
   const isASuspect = isAddedByRemovedDevice(a);
@@ -222,8 +230,8 @@ function addsTeam({ isCut, devices }: Listing): boolean {
 }
 
 /**
- * The links worth trying, up to a limit: each author's best uncut and best cut one, because any one author may be a
- * thief.
+ * The links to try, up to a limit. Any one author may be a thief, so the result has links from several: the best uncut
+ * and the best cut link of each.
  */
 export function linksTo({ listings }: ListedTeam): TeamLink[] {
   const byAuthor = Map.groupBy(listings, ({ author, isCut }) => bytesKey(author) + String(isCut));

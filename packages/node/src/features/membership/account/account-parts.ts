@@ -9,7 +9,7 @@ import type { TeamJoiner } from "./teams/team-joiner.ts";
 export interface AccountParts {
   /** This node's copy of the account. */
   readonly own: OwnAccount;
-  /** Keeps the account on the keepers of its teams. */
+  /** Gives the account to the *keepers* of its teams: the servers that store their encrypted copies. */
   readonly keepers: AccountKeepers;
   /** Brings the teams that the account lists to this device. */
   readonly joiner: TeamJoiner;

@@ -20,8 +20,8 @@ import type { Pruning } from "../../history/pruning/pruning.ts";
 
 /**
  * The parts of a node that an account uses, called its *ports*. An account is an encrypted root store that lists one
- * person's teams and devices. It joins teams, changes their members and asks keepers, so it also has the ports of those
- * three operations, and passes them on.
+ * person's teams and devices. It joins teams (`JoinPorts`), changes their members (`RoleChangesOptions`), and asks
+ * servers to store copies (`AskPorts`). So it also has the ports of those three operations, and passes them on.
  */
 export type AccountPorts = JoinPorts &
   RoleChangesOptions &

@@ -1,6 +1,7 @@
 /**
- * The settings in which a node remembers its account across restarts: which root store that is, and the recovery phrase
- * until the user has saved it elsewhere. A setting is stored as an empty text if it has no value.
+ * The settings in which a node remembers its *account*: the encrypted store that lists one person's teams and devices.
+ * They say which store that is, and hold the recovery phrase until the user has saved it elsewhere. A setting is stored
+ * as an empty text if it has no value.
  */
 import type { Inventory } from "../../../stores/inventory.ts";
 
@@ -8,8 +9,8 @@ const ACCOUNT = "account";
 const UNSAVED_PHRASE = "account-phrase";
 
 /**
- * The genesis hash of the account's root, in hex. It is set before the node creates or joins that store, so that the
- * store is never taken for a team.
+ * The genesis hash of the account's store, which identifies it, in hex. It is set before the node creates or joins that
+ * store, so that the store is never taken for a team.
  */
 export function accountHexIn(inventory: Inventory): string | undefined {
   return inventory.setting(ACCOUNT) || undefined;

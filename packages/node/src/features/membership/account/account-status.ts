@@ -1,7 +1,10 @@
 /**
- * Says which teams and devices an account has, and whether it is *saved*: whether the recovery phrase and a keeper
- * would bring all of it back after the loss of every device. `recoveryGaps` judges that, and commands and apps show this
- * status (accounts.md).
+ * Says which teams and devices an account has, and whether it is *saved*. It is saved if the recovery phrase and a
+ * keeper would bring all of it back after the loss of every device. `recoveryGaps` judges that, and commands and apps
+ * show this status (accounts.md).
+ *
+ * A *keeper* is a server that stores encrypted copies. A *gap* is something that a recovery would not bring back. A
+ * team is *stranded* if this device is out of it, and has writes or files of it that no member has confirmed.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -23,8 +26,9 @@ import { isRoleUnconfirmed } from "./teams/unconfirmed-role.ts";
 export interface AccountTeam {
   readonly genesisHash: Hash;
   readonly name: string;
-  /** `missing`: it is not on this device. `ended`: it was destroyed, or has removed this device. */
+  /** `missing`: the team is not on this device. `ended`: it was destroyed, or has removed this device. */
   readonly state: "member" | "missing" | "ended";
+  /** This device's role. `UNSPECIFIED` unless the state is `member`. */
   readonly role: Role;
   /** Whether a recovery has given this role, and no keeper or other person has synced with this device since. */
   readonly isRoleUnconfirmed: boolean;
@@ -48,28 +52,27 @@ export interface AccountDevice {
   readonly isSelf: boolean;
   /** When the device came into the account, by the clock of the device that wrote its admission. */
   readonly addedMs: number | undefined;
-  /**
-   * Whether it is another device, and has confirmed all teams and the account's own (private) tables, with their files.
-   */
+  /** Whether it is another device, and has confirmed all teams and the private tables, with their files. */
   readonly hasEverything: boolean;
 }
 
 export interface AccountStatus {
-  /** `ended`: it was deleted, or has removed this device. */
+  /** `ended`: the account was deleted or archived, or has removed this device. */
   readonly state: "none" | "active" | "ended";
   readonly name: string;
+  /** Whether the phrase has left this device, because the user has it elsewhere. */
   readonly isPhraseSaved: boolean;
   readonly passkeyCount: number;
   /** Whether the phrase and a keeper's address bring back all teams and the private tables as they are now. */
   readonly isSaved: boolean;
   /** What keeps the account from being saved. */
   readonly gaps: readonly Gap[];
-  /** See `OwnAccount.isImplicit`. */
+  /** Whether the account was created without the user's request, and they have not used it as one yet. */
   readonly isImplicit: boolean;
   readonly teams: readonly AccountTeam[];
   /** The teams of this device that the account does not list. One that has ended shows only while it is stranded. */
   readonly unlistedTeams: readonly AccountTeam[];
-  /** See the function `lockedExports`. */
+  /** A warning for each former team whose export the phrase would not open. */
   readonly lockedExports: readonly Reason[];
   readonly devices: readonly AccountDevice[];
   /** One address for each keeper of the account. A recovery needs one of them. */
@@ -84,7 +87,7 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   const { own } = parts;
   // A team *is gone* once the person has left or destroyed it, and the status then leaves it out.
   const listed = [...own.notes.teams.values()].filter(({ isGone }) => !isGone);
-  // A team that is being created or joined is not in `listed` yet, so nothing here would show who lacks it.
+  // A team that is being created or joined is not in `listed` yet, so this status cannot show which devices lack it.
   const listsAllTeams = !own.otherRoots().some((root) => isAboutToBeListed(own, root));
   const unlisted = own.otherRoots().filter((root) => !own.hasTeam(root) && !isAboutToBeListed(own, root));
 
@@ -108,12 +111,12 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
     isSaved: false,
     isStranded: isStranded(team),
   }));
-  // A saved team has all its files on a keeper, so only the others are searched for absent ones.
+  // A saved team has all its files on a keeper, so only unsaved teams are searched for absent files.
   const fileWarnings = await Promise.all(
     unsavedRoots(own, teams).map((root) => absentFileWarnings(own, root)),
   );
   // These devices have all of the account itself. The list is empty while a team is not listed yet, or after the
-  // account has ended, so that no device shows as having everything then.
+  // account has ended. So no device shows as having everything then.
   const accountCopies = own.root && listsAllTeams && !own.whyEnded ? await devicesWithAll(own, own.root) : [];
 
   // The account may have changed during the waits, so its state is read only now. The teams are still those from before
@@ -146,7 +149,6 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   };
 }
 
-/** The order is only for display. It goes by code units, and nothing relies on that. */
 function byName(a: AccountTeam, b: AccountTeam): number {
   return a.name < b.name ? -1 : Number(a.name > b.name);
 }

@@ -1,7 +1,11 @@
 /**
  * One person's account: an encrypted root store that lists their teams and devices. With it, one recovery phrase brings
- * back all teams, one link adds a device to all of them, and one removal takes a stolen device out of all of them
+ * back all teams, and one link adds a device to all of them. One removal takes a stolen device out of all of them
  * (accounts.md). Service.
+ *
+ * A *root* is a store without a parent: a team, or the account itself. A *keeper* is a server that stores encrypted
+ * copies. An account is *implicit* if the node has created it unasked, and the user has not used it as one yet. A key
+ * *outranks* the younger keys of its person: it can remove them.
  *
  * This class is what the rest of the node and the API call. Most operations have a file of their own, and work on these
  * parts:
@@ -90,8 +94,8 @@ export class Account {
     this.feature = {
       ...handlers,
       findings: (store) => this.#findings(store),
-      // A crash may have left this device between two accounts. Before any task runs, it goes back to the old one,
-      // unless the new one has admitted it.
+      // A crash may have left this device between two accounts. Before any task runs, the device goes back to the old
+      // account, unless the new one has admitted it.
       onStarted: () => (own.isMoving ? this.#move.goBack().then(handlers.onStarted) : handlers.onStarted?.()),
     };
   }
@@ -115,8 +119,8 @@ export class Account {
   }
 
   /**
-   * Whether this is the account's root, and that keeper holds it as a *guest*: only for the sake of a team, without a
-   * token for the account itself.
+   * Whether this is the account's root, and that keeper holds it as a *guest*. A guest is held only for the sake of a
+   * team, without a token for the account itself.
    */
   isGuest(root: Store, keeper: PubKey): boolean {
     return this.isRoot(root) && !this.#own.notes.ownKeepers.has(bytesKey(keeper));
@@ -147,7 +151,9 @@ export class Account {
     return this.#own.teams();
   }
 
-  /** See the function `whyTeamIsAwaited`. */
+  /**
+   * Says why a team may still arrive on this device. `wanted` is its name or the start of its id; undefined for any.
+   */
   whyTeamIsAwaited(wanted: string | undefined): Reason | undefined {
     return whyTeamIsAwaited(this.#parts, wanted);
   }
@@ -161,12 +167,13 @@ export class Account {
   async status({ isFresh = false } = {}): Promise<AccountStatus> {
     const own = this.#own;
     const roots = isFresh && own.root ? [own.root, ...own.teams()] : [];
+    // A *circle* is a part of a team with keys of its own. The team is not saved while this device owes such a key.
     await Promise.all(roots.map((root) => own.encryption.offerCircleKeys(root)));
     // The results are not needed. Asking connects to each keeper and refreshes its receipts, which the status then
     // reads.
     await Promise.all(roots.map((root) => own.encryption.keepers.status(root)));
     if (roots.length > 0) {
-      // Settling may write to the account, so its keepers confirm once more.
+      // `settle` may write to the account, so its keepers confirm once more.
       await this.settle();
       if (own.root) await own.ports.custody.refresh(own.root);
     }
@@ -174,16 +181,12 @@ export class Account {
     return await accountStatus(this.#parts);
   }
 
-  /**
-   * Returns the child of the account that holds the person's private data of this type, and creates it if necessary.
-   */
+  /** Returns the account's child with the person's private data of this type, and creates it if necessary. */
   privateStore(type: string): Promise<Entry> {
     return this.#own.privateStore(type);
   }
 
-  /**
-   * The recovery keys in a root that belong to phrases of earlier accounts, and with which the user can no longer act.
-   */
+  /** The recovery keys in a root whose phrases are those of earlier accounts, and are lost. */
   lostPhrases(root: Store): PubKey[] {
     return lostRecoveryKeys(this.#own.notes, root);
   }
@@ -194,8 +197,8 @@ export class Account {
   }
 
   /**
-   * Returns the phrase with the highest rank in a root. That is the given one, or that of an earlier account, whose
-   * words the account keeps encrypted for the given one.
+   * Returns the oldest usable phrase in a root, which outranks the others. That is `phrase`, or the phrase of an
+   * earlier account. The account keeps earlier phrases encrypted, and `phrase` opens them.
    */
   seniorPhrase(root: Store, phrase: string): string {
     return seniorPhrase(this.#own.notes, root, phrase);
@@ -218,7 +221,7 @@ export class Account {
 
   /** Deletes the phrase from this device, because the user has typed it back. Throws unless it is the account's. */
   async confirmPhrase(phrase: string): Promise<void> {
-    // The phrase is useless until a keeper has the account, so this waits for the work that a join has left behind.
+    // The phrase is useless until a keeper has the account, so this waits for the background work of a recent join.
     await this.#newTeams.settled();
     await this.#own.phrase.confirm(phrase);
     this.#tasks.noteChange();
@@ -234,7 +237,10 @@ export class Account {
     return this.#newTeams.createRoot(root);
   }
 
-  /** Throws `already-exists` if a team of the account has this name. The account checks the teams that it creates itself. */
+  /**
+   * Throws `already-exists` if a team of the account has this name. It is for teams that other code creates, because
+   * the account checks those that it creates itself.
+   */
   assertNameIsFree(name: string): void {
     assertNameIsFree(this.#own, name, { roots: this.teams() });
   }
@@ -245,11 +251,12 @@ export class Account {
   }
 
   /**
-   * Puts a team that the person had left back on the list. A readmission alone does not, because the person may not
-   * want it.
+   * Lists a team again that the person had left. A readmission alone does not list it, because the person may not want
+   * the team back.
    */
   async relist(root: Store): Promise<void> {
     if (this.#own.listed(root)?.isGone !== true) return;
+    // The background task lists each team that is marked as *entering*.
     await setEntering(this.#own.ports.inventory, root.genesisHash, true);
     await this.settle(root);
   }
@@ -293,16 +300,16 @@ export class Account {
     }
   }
 
-  /** Makes an implicit account give way to the account of the user's own phrase. Any other account stays. */
-  async adoptPhrase(phrase: string): Promise<void> {
+  /** Replaces an implicit account with the account of the user's own phrase. Any other account stays. */
+  async adoptPhrase(phrase: string, force?: boolean): Promise<void> {
     if (!this.#own.isImplicit) return;
     const { adoptPhrase } = await loadRareSteps();
-    await adoptPhrase(this.#tasks, this.#move, phrase);
+    await adoptPhrase(this.#tasks, this.#move, { phrase, mayMissAccount: force });
   }
 
   /**
    * Replaces the phrase: moves to a new account, whose phrase stays on this device until it is confirmed, and ends the
-   * old one. Returns warnings.
+   * old phrase. Returns warnings.
    */
   async renew(request: RenewalRequest): Promise<Reason[]> {
     const { renewPhrase } = await loadRareSteps();
@@ -310,8 +317,8 @@ export class Account {
   }
 
   /**
-   * Returns the phrase, and throws unless the link leads to its account. Otherwise a move would give all teams to a
-   * stranger.
+   * Returns the phrase. Throws unless the link leads to that phrase's account. Otherwise a move through a stranger's
+   * link would give the stranger all teams.
    */
   phraseOfLink(link: string, phrase: string | undefined): string {
     const { genesisHash } = decodeInviteToken(ticketOfLink(link));
@@ -324,10 +331,12 @@ export class Account {
   }
 
   /**
-   * Makes a link with which another device joins the account. `make` writes its ticket; a caller can replace it to add
-   * a check. Throws while the phrase is still on this device, because a thief of the device would get the phrase too,
-   * which outranks all other devices. It also throws if the phrase is unsaved for another reason, because the new device
-   * takes a link as a sign that the phrase is saved.
+   * Makes a link with which another device joins the account. `make` writes the invite that the link carries; a caller
+   * can replace it to add a check.
+   *
+   * Throws while the phrase is still on this device, because a thief of the device would get the phrase too, which
+   * outranks all other devices. Also throws if the phrase is lost, or only in a passkey without a backup. The new
+   * device takes a link as a sign that the user has the phrase.
    */
   async link(
     make = (root: Store): Promise<MadeInvite> => this.#own.ports.people.addDevice(root),
@@ -336,13 +345,16 @@ export class Account {
     const { whyUnsaved } = this.#own.phrase;
     if (whyUnsaved !== undefined) throw new LatticeError("failed-precondition", whyUnsaved);
     await this.settle();
-    // After `settle`, the account has listed its teams and reached its keepers, so the ticket can name those keepers as
+    // After `settle`, the account has listed its teams and reached its keepers, so the invite can name those keepers as
     // contacts.
     const made = await make(root);
     return { ...made, token: linkOfTicket(made.token) };
   }
 
-  /** Waits until a device has used this node's link, and returns its name. `isDone` says whether it is in all teams. */
+  /**
+   * Waits until a device has used this node's link, and returns its name. `isDone` says whether that device is in all
+   * teams.
+   */
   async linked(link: string, signal: AbortSignal): Promise<{ name: string; isDone: boolean }> {
     const { awaitLinked } = await loadRareSteps();
     return await awaitLinked(this.#tasks, link, signal);
@@ -366,12 +378,15 @@ export class Account {
     const removal = await removeDevice(this.#parts, request);
     if (request.isDryRun === true) return removal;
     await this.#noteIfPhraseLost(request);
-    // Settling renews the account's links to the teams, so that a recovery knows of the removal.
+    // `settle` renews the account's links to the teams, so that a recovery knows of the removal.
     await this.settle();
     return removal;
   }
 
-  /** For the removal of a device from one team alone, which must not take the account's phrase along. */
+  /**
+   * For the removal of a device from one team alone. If that device has added the account's phrase to the team, the
+   * phrase goes with it, and the returned object adds it again.
+   */
   phraseCover(root: Store): PhraseCover {
     return new PhraseCover(this.#own, root);
   }
@@ -386,7 +401,10 @@ export class Account {
     return warnings;
   }
 
-  /** This comes after the work of a call, because a refusal must change nothing. */
+  /**
+   * A user who goes on `withoutPhrase` has lost the phrase. Callers note that after their work, because a refusal must
+   * change nothing.
+   */
   async #noteIfPhraseLost({
     phrase,
     withoutPhrase,
@@ -433,10 +451,7 @@ export class Account {
     }
   }
 
-  /**
-   * Takes this device out of the account and its teams. Throws unless the phrase and a keeper would bring everything
-   * back.
-   */
+  /** Takes this device out of the account and its teams. Throws unless the phrase and a keeper bring all back. */
   async signOut(signal: AbortSignal, phrase?: string): Promise<void> {
     await this.assertMaySignOut(signal, phrase);
     await this.stepDown();
@@ -454,7 +469,10 @@ export class Account {
     return this.#own.whileSigningOut(work).finally(() => this.#tasks.noteChange());
   }
 
-  /** The rest of `signOut`. It never refuses, and the device stays listed wherever its step down does not arrive. */
+  /**
+   * The rest of `signOut`. It never refuses, and the device stays listed wherever its *step down*, the write that gives
+   * up its role, does not arrive.
+   */
   stepDown(): Promise<void> {
     return stepDown(this.#own);
   }

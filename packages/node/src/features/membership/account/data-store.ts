@@ -1,9 +1,9 @@
 /**
  * Finds the child store in which a team or an account keeps its data.
  *
- * Only a child store can have a *window*: a time after which its old writes are pruned. So the root of a team has only
- * the members, and its data is in a child of the same type with a fixed name. Users know both stores by the name and the id
- * of the root.
+ * Only a child store can have a *window*: a time after which its old writes are pruned. So the *root* of a team, its
+ * top store, has only the members. Its data is in the *data child*, which has the same type and a fixed name. Users
+ * know both stores by the name and the id of the root.
  */
 import { decodeOps, type Store } from "@lattice/kernel";
 import { cipherOf, SEALED_EXTRA_BYTES } from "@lattice/kernel/internal";
@@ -16,10 +16,7 @@ import { parseOffered } from "../../../stores/stores.ts";
 
 export { dataChildName, ROWS_TYPE } from "../../../stores/children/data-child-name.ts";
 
-/**
- * The number of writes that a store had when it was last found empty. Only a further write makes another search
- * necessary.
- */
+/** How many writes a store had when it was last found empty. Only a further write makes another search necessary. */
 const writeCountWhenEmpty = new WeakMap<Store, number>();
 /** Each call on a team needs the type of its child, which is in the child's genesis. */
 const childTypes = new WeakMap<Child, string | undefined>();
@@ -29,13 +26,16 @@ export function dataChildOf(catalog: StoreCatalog, root: Entry): Entry | undefin
   const children = listedDataChildren(catalog, root).flatMap(
     ({ genesisHash }) => catalog.byGenesis(genesisHash) ?? [],
   );
-  // If somebody has given the name to a further child, the one that this node has had first keeps the data.
+  // If somebody has given the name to a further child, the child that this node has had first stays the data child.
   return children.length < 2
     ? children[0]
     : catalog.directlyBelow(root).find((each) => children.includes(each));
 }
 
-/** Returns the root whose data child this is. A root that is closed or destroyed cannot say, so the child's name decides. */
+/**
+ * Returns the root whose data child this is. A root that is closed or destroyed cannot say which child that is, so the
+ * child's name decides.
+ */
 export function teamOfData(catalog: StoreCatalog, entry: Entry): Entry | undefined {
   if (!isNamedAsData(catalog, entry)) return undefined;
   const root = catalog.parentOf(entry.row)!;
@@ -64,7 +64,7 @@ export function dataChildGuard(catalog: StoreCatalog): NodeFeature {
 
 function listedDataChildren(catalog: StoreCatalog, { store, row }: Entry): readonly Child[] {
   if (row.parentHash !== undefined || store?.isOpen !== true) return [];
-  // A destroyed child frees its name, so a second one may have it.
+  // A destroyed child frees its name, so a later child may have that name.
   return store.system
     .childrenNamed(dataChildName(row.type))
     .filter((child) => typeOf(child) === row.type && !catalog.isDestroyed(child.genesisHash, row));
@@ -84,10 +84,7 @@ function typeInGenesis({ genesisBody, genesisSignature }: Child): string | undef
   }
 }
 
-/**
- * Whether nobody has written data to a store. Changes of the members do not count, nor do the empty writes of an
- * upgrade.
- */
+/** Whether nobody has written data to a store. Changes of the members and the empty writes of upgrades do not count. */
 export function hasNoData(store: Store): boolean {
   const { local, snapshot } = store.history;
   const { count } = local.summary();
@@ -95,7 +92,7 @@ export function hasNoData(store: Store): boolean {
 
   // Encryption adds some bytes even to an empty payload.
   const emptyBytes = cipherOf(store) ? SEALED_EXTRA_BYTES : 0;
-  // The log comes in batches of intentions. Their order does not matter here.
+  // The log comes in batches of writes. Their order does not matter here.
   for (const step of local.inIdOrder())
     for (const op of step.map((intention) => decodeOps(intention)?.op))
       if (op?.oneofKind === "app" && op.app.payload.length > emptyBytes) return false;

@@ -9,15 +9,12 @@ import type { AccountTasks } from "./background/account-tasks.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { needsExistingPhrase } from "./phrase-errors.ts";
 
-/**
- * Makes sure that a team which this device creates or joins next gets the account's phrase, and all its present
- * devices.
- */
+/** Makes sure that the next team of this device gets the account's phrase, and all its present devices. */
 export async function prepareForNewTeam(tasks: AccountTasks, phrase: string | undefined): Promise<void> {
   const { own } = tasks.parts;
   const root = await ensureAccount(tasks, phrase);
-  // `tell` syncs with the keepers, which shows which devices the account has now. If it fails, this node goes on with
-  // those that it knows.
+  // `tell` syncs with the *keepers*, the servers that store the account. That shows which devices the account has now.
+  // If it fails, this node goes on with the devices that it knows.
   await own.encryption.keepers.tell(root);
   // This task reads the phrase's public key from the account, and makes this node use it for new teams.
   await tasks.writes.run();
@@ -28,8 +25,9 @@ export async function prepareForNewTeam(tasks: AccountTasks, phrase: string | un
 }
 
 /**
- * Like `prepareForNewTeam`, without the network. Resolves with false instead of a refusal: if a new account would need
- * the phrase that the person has, or if the account has ended, is damaged, or cannot be read yet.
+ * Like `prepareForNewTeam`, but uses no network, and resolves with false instead of refusing. That happens if the
+ * person already has a phrase, which a new account would need. It also happens if the account has ended, is damaged, or
+ * cannot be read yet.
  */
 export async function prepareForNewRoot(tasks: AccountTasks): Promise<boolean> {
   const { own } = tasks.parts;
@@ -46,17 +44,18 @@ export function ensureAccount(tasks: AccountTasks, phrase?: string): Promise<Sto
   const { own } = tasks.parts;
   // Calls take turns, so that two at once do not create two accounts.
   return own.inTurn(async () => {
-    // A person who has a phrase for their stores must give that one, or they would end up with two.
+    // A person who has a phrase for their stores must give that one, or they would end up with two phrases.
     if (phrase === undefined && wouldDrawPhrase(own) && rootsWithPhrase(own).length > 0)
       throw needsExistingPhrase();
-    // Those who watch the account's status are told even of a failure, which may have stored such a phrase already.
+    // Those who watch the account's status are told even of a failure, because a failed attempt may have saved a new
+    // phrase.
     return await own.ensure(phrase).finally(() => tasks.noteChange());
   });
 }
 
 /**
- * An unsaved phrase is one that this device has drawn, and that the user has not typed back. If an earlier attempt has
- * left one, `ensure` uses it again and draws none.
+ * Whether `ensure` would *draw* a phrase: generate a random one. Such a phrase is *unsaved* until the user has typed it
+ * back. If an earlier attempt has left an unsaved phrase, `ensure` uses it again.
  */
 function wouldDrawPhrase(own: OwnAccount): boolean {
   return own.root === undefined && own.phrase.unsaved === undefined;

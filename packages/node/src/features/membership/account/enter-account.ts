@@ -1,6 +1,6 @@
 /**
  * Makes this device a member of an account that exists elsewhere. Linking a device and a recovery both begin with this
- * step.
+ * step. An *account* is an encrypted store that lists one person's teams and devices.
  */
 import type { Hash } from "@lattice/model";
 import { startJoin, type JoinChoices } from "../joining/joining.ts";
@@ -8,8 +8,9 @@ import type { AccountTasks } from "./background/account-tasks.ts";
 import { lastStepOf } from "./last-step.ts";
 
 /**
- * Chooses the root as this node's account, and joins it. `token` is another device's ticket, or a link to the root if
- * `choices` has the phrase. A join that fails before the node has a copy leaves no account.
+ * Makes the store with this genesis hash the node's account, and joins it. `token` is another device's invite, or a
+ * link to the store if `choices` has the recovery phrase. A join that fails before the node has a copy leaves no
+ * account.
  */
 export async function enterAccount(
   tasks: AccountTasks,
@@ -21,17 +22,18 @@ export async function enterAccount(
   await own.inTurn(async () => {
     await own.choose(genesisHash);
     try {
-      // The join gives this device its name only in the account. As the node's own name, it gets into the teams too.
+      // The join gives this device its name only in the account. Setting it as the node's name brings it into the teams
+      // too.
       if (choices.name !== undefined) await own.ports.name.set(choices.name);
       // A person can have only so many devices, so a join with the phrase may remove an unused one. `sparesDevices`
-      // prevents that: a recovery does it afterwards, in the account and all its teams together.
+      // prevents that: a recovery removes unused devices afterwards, in the account and all its teams together.
       await lastStepOf(startJoin(token, { ...choices, sparesDevices: true }, own.ports));
     } finally {
       // Only a failed join leaves no entry. If there is a copy, it stays, because its sync continues in the background.
       if (own.entry === undefined) await own.discard();
     }
   });
-  // The background task writes this device's *consents*: signatures without which the other devices cannot admit it to
-  // the teams.
+  // The background task writes this device's *consents*: signatures without which the other devices cannot admit this
+  // one to the teams.
   await tasks.writes.run();
 }

@@ -1,9 +1,10 @@
 /**
  * Reminds a user to keep a link to each store that is not in an account.
  *
- * A recovery phrase alone does not say which store to recover, or where its keepers are. An account lists that for its
- * teams. For any other store the user must keep a link, and must make a new one when the store has replaced all keepers
- * that the link names. The list of what needs attention shows the reminder, and so do the calls about keepers.
+ * A recovery phrase alone does not say which store to recover, or where its *keepers* are: the servers with its
+ * encrypted copy. A person's *account* lists that for its teams. For any other store the user must keep a *link*, a
+ * token that names the store and its keepers. They must make a new one when the store has replaced all keepers that the
+ * link names. The list of what needs attention shows the reminder, and so do the calls about keepers.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, reason, toHex, type Reason } from "@lattice/model";
@@ -33,10 +34,7 @@ export class LinkReminders {
       await this.#options.inventory.putSetting(settingOf(root), keepers);
   }
 
-  /**
-   * Returns the reminder for a root, if one is due. `isOutdated` says that the user has a link, which leads only to
-   * former keepers.
-   */
+  /** Returns the reminder for a root, if one is due. `isOutdated`: the user's link leads only to former keepers. */
   of(root: Store): { readonly isOutdated: boolean; readonly text: Reason } | undefined {
     const { account } = this.#options;
     const keepers = this.#keepersOf(root);
@@ -62,7 +60,7 @@ export class LinkReminders {
     return this.#options.membership.keepersOf(root).map((key) => toHex(key));
   }
 
-  /** Their keys in hex, separated by commas. Undefined if this node has never given its user a link. */
+  /** The keys of those keepers in hex, separated by commas. Undefined if this node has never given its user a link. */
   #keepersInLastLink(root: Store): string | undefined {
     return this.#options.inventory.setting(settingOf(root));
   }

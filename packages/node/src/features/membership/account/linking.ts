@@ -1,11 +1,13 @@
 /**
  * The two ends of a *link*: a token with which a new device joins the account of the device that has made it
- * (accounts.md).
+ * (accounts.md). An *account* is an encrypted store that lists one person's teams and devices.
  *
- * The link has a ticket, which only admits the new device to the account. The new device then writes its *consent*
- * there: a signature that lets the old one admit it. The old one admits it to each team, and the new one fetches those
- * teams. Background tasks do all that. The functions here wait for them, so that a command can tell its user when the
- * device is ready.
+ * Say Ann links her phone on her laptop. The link carries a *ticket*: an invite that admits the phone to the account
+ * only. The phone then writes its *consent* there: a signature that lets the laptop admit it to teams. The laptop does
+ * so, and the phone fetches those teams.
+ *
+ * Background tasks do all that. The functions here wait for them, so that a command can tell its user when the device
+ * is ready. That includes a sync with the *keepers*, the servers that store encrypted copies.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, LatticeError, reason, reasonOf, type PubKey } from "@lattice/model";
@@ -43,7 +45,8 @@ export async function awaitLinked(
     throw new LatticeError("invite-expired", "no device has used the link in ten minutes: make a new one");
   const device = findUser()!;
 
-  // A team that is not migrated yet admits further devices only with the phrase. Waiting for it would not help.
+  // Until an admin's node has *migrated* a team of an earlier release, it admits devices only with the phrase. Waiting
+  // for it would not help.
   const awaitsAdmission = (team: Store): boolean =>
     team.system.admissionOf(device) === undefined && isMigrated(team);
   // The consent is awaited even without any team, because the device writes its name just before it.
@@ -59,10 +62,7 @@ export async function awaitLinked(
   };
 }
 
-/**
- * The member of the account that has come in with this ticket. A user that has been cut or removed since does not
- * count.
- */
+/** The present member of the account that has come in with this ticket. */
 function userOf({ system }: Store, ticket: InviteToken): PubKey | undefined {
   const users = (system.invite(inviteId(ticket))?.users ?? []) as PubKey[];
   return users.find((key) => system.isMember(key));
@@ -87,8 +87,8 @@ export async function joinByLink(
   );
 
   const hasAllTeams = async (): Promise<boolean> => {
-    // The phrase key is the first note of every account. Without it, an empty list of teams only means unreadable
-    // notes.
+    // The first record of every account has the phrase's public key. Without it, an empty list of teams only means that
+    // this device cannot read the account yet.
     if (own.notes.phraseKey === undefined) return false;
     // The user is waiting, so each check tries again at once, and does not wait for the task's own retry.
     await tasks.fetches.runAfresh();
@@ -96,7 +96,8 @@ export async function joinByLink(
   };
   const isDone = await tasks.until(hasAllTeams, { timeoutMs: LINK_WAIT_MS, signal });
 
-  // A join syncs only a root, but the data is in its children. So those sync now, even if some team is still missing.
+  // A join syncs only the top store of a team, but the data is in its children. So the children sync now, even if some
+  // team is still missing.
   const roots = [own.rootOrThrow(), ...own.teams()];
   const syncSignal = signal ?? new AbortController().signal;
   await Promise.all(roots.map((root) => own.ports.custody.catchUp(root, syncSignal)));
@@ -105,10 +106,7 @@ export async function joinByLink(
   return { isDone };
 }
 
-/**
- * The other device words its refusal as if the link were an invite to a team. This rethrows it with advice that fits a
- * link.
- */
+/** The other device words its refusal as for an invite to a team. This rethrows it with advice for a link. */
 function explainForLink(cause: unknown, { ports }: OwnAccount): never {
   const { code, details } = LatticeError.from(cause);
   if (code === "invite-used" || code === "invite-expired") {

@@ -1,12 +1,16 @@
 /**
  * This node's copy of its account. Service.
  *
- * An account is an encrypted root store whose members are the devices of one person. Its notes list that person's
- * teams, and its children hold their private tables. This class knows which root that is and what state it is in, and
- * it creates and discards the copy. All operations of the account build on it.
+ * An account is an encrypted root store whose members are the devices of one person. Its *notes*, which are encrypted
+ * records, list that person's teams, and its children hold their private tables. This class knows which root that is
+ * and what state it is in, and it creates and discards the copy. All operations of the account build on it.
  *
  * The account's genesis follows from its recovery phrase, which `OwnPhrase` looks after. The node adds the phrase's
- * public key, the *phrase key*, to each new team, and keeps it in `people.newcomer`.
+ * public key, the *phrase key*, to each new team, and keeps it in `people.newcomer`. A phrase that this device has
+ * *drawn* at random is *unsaved* until the user has typed it back.
+ *
+ * A *root* is a store without a parent: a team, or the account. In a *move*, this device takes its teams from one
+ * account into another.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -57,9 +61,10 @@ const NO_NOTES: Notes = {
 };
 
 export class OwnAccount {
-  /** The notes of each root, with their cache. A move has two roots, and one that opens again is a new `Store`. */
+  /** The notes of each root, with their cache. A move has two roots, and a root that opens again is a new `Store`. */
   readonly #notesByRoot = new WeakMap<Store, AccountNotes>();
   readonly #turns = new Turns();
+  #requestCount = 0;
   /** The number of running calls of `whileSigningOut`. */
   #signOutCount = 0;
   #whyEndedBeforeSignOut: Reason | undefined;
@@ -127,12 +132,14 @@ export class OwnAccount {
     const { entry, root, ports } = this;
     if (root === undefined) return undefined;
     const otherwise = reason`otherwise ${advice("delete-account", "delete it here too")}, which frees this device for another account`;
+    // A *closure* says why a store is not in use, and who has caused that.
     const closure = ports.lifecycle.closureOf(entry!);
     if (closure?.kind === "archived") {
       const text = reason`the account was archived: ${advice("unarchive", "unarchive it", STORE_NAME)}`;
       return coded("account-ended", {}, text);
     }
-    // A deletion ends by removing the copy, so one of this device's own has broken off.
+    // A deletion ends by removing the copy, so if this device has deleted the account and still has the copy, its
+    // deletion has broken off.
     if (closure !== undefined && equalBytes(closure.by, root.author)) {
       const text = reason`this device has not finished deleting the account: ${advice("delete-account", "delete it")} again`;
       return coded("account-deleted", {}, text);
@@ -152,15 +159,16 @@ export class OwnAccount {
   }
 
   /**
-   * Whether nothing would be lost with the account, so that another one may replace it. A first join that fails leaves
-   * such an account behind. Also true if there is none.
+   * Whether nothing would be lost with the account, so that another account may replace it. A first join that fails
+   * leaves such an account behind. Also true if there is no account.
    */
   get isUnused(): boolean {
     const { catalog, people } = this.ports;
     const { root } = this;
     // A copy that is not open may hold anything.
     if (root === undefined) return this.whyClosed === undefined;
-    // Once the user has the phrase, other devices may use the account. During a move, it is about to get teams.
+    // Once the user has the phrase, other devices may use the account. During a move, the account is about to get
+    // teams.
     if (this.phrase.unsaved === undefined || this.isMoving || this.notes.teams.size > 0) return false;
 
     const children = catalog.below(root);
@@ -174,15 +182,18 @@ export class OwnAccount {
   }
 
   /**
-   * Whether the account has only come with root stores, and nobody has asked for it: its phrase is still here, it has
-   * had no other device, and none of its teams keeps its data in a child. Such an account gives no warnings unasked, and
-   * *gives way* to any other that the user enters; see `Account.giveWay`.
+   * Whether the node has created the account unasked, along with a root store, and the user has not used it as one. Its
+   * phrase is then still here, and it has had no other device and no private tables. None of its teams keeps its data
+   * in a child.
+   *
+   * Such an account gives no warnings unasked, and any account that the user enters replaces it; see `Account.giveWay`.
    */
   get isImplicit(): boolean {
     const { root, ports } = this;
     if (root === undefined || this.phrase.unsaved === undefined || this.isMoving) return false;
     const isAsFounded =
       root.system.allKeys().length === FOUNDING_KEY_COUNT && root.system.children().length === 0;
+    // These teams are being created or joined, so the account does not list them yet.
     const entering = enteringTeams(ports.inventory).flatMap((team) => this.storeOf(team) ?? []);
     const listsDataChild = ({ system, type }: Store): boolean =>
       system.children().some(({ alias }) => alias === dataChildName(type.type));
@@ -235,9 +246,7 @@ export class OwnAccount {
     return this.#notesByRoot.get(root)!;
   }
 
-  /**
-   * What the notes say about a team, even one that the person has left. Undefined if the account has never listed it.
-   */
+  /** What the notes say about a team, even one that the person has left. Undefined if it was never listed. */
   listed({ genesisHash }: { readonly genesisHash: Hash }): ListedTeam | undefined {
     return this.notes.teams.get(bytesKey(genesisHash));
   }
@@ -261,8 +270,9 @@ export class OwnAccount {
   }
 
   /**
-   * Whether a root is open and not destroyed, and this node is a member that is neither leaving nor removed. A disputed
-   * claim of a removal does not count, or one lying member could hide the team from all that the account does.
+   * Whether a root is open and not destroyed, and this node is a member that is neither leaving nor removed. A removal
+   * is *disputed* if one peer claims it while another still syncs with this node. That does not count, or one lying
+   * member could hide the team from all that the account does.
    */
   isActive(root: Store): boolean {
     const { catalog, lifecycle, departures } = this.ports;
@@ -280,9 +290,11 @@ export class OwnAccount {
   /** Returns the child of the account with this type, and creates it if necessary. */
   async privateStore(type: string): Promise<Entry> {
     const parent = this.activeRootOrThrow();
-    // Private tables keep their history for as long as the data of a team does.
-    const wanted = { parent, name: dataChildName(type), type, windowMs: TEAM_WINDOW_MS };
-    return await this.ports.factory.ensureChild(wanted);
+    // The *window* is how long a store keeps old writes. Private data gets that of a team, but an ordered type can have
+    // none. The child's id follows from its window, so the choice must not depend on a hook that the type can add
+    // later.
+    const windowMs = this.ports.stores.type(type).ordering === undefined ? TEAM_WINDOW_MS : undefined;
+    return await this.ports.factory.ensureChild({ parent, name: dataChildName(type), type, windowMs });
   }
 
   /** The genesis of the account that belongs to a phrase. */
@@ -315,9 +327,18 @@ export class OwnAccount {
     return this.#turns.take("account", work);
   }
 
+  /**
+   * Counts the calls of `ensure`. A failed creation of a team discards its new account only if no other call has asked
+   * for that account meanwhile.
+   */
+  get requestCount(): number {
+    return this.#requestCount;
+  }
+
   /** Creates the account unless there is one. Without a phrase, it draws one. The caller must be inside `inTurn`. */
   async ensure(givenPhrase?: string): Promise<Store> {
     const { people } = this.ports;
+    this.#requestCount += 1;
     // A copy that is not open must not be replaced. The calls below then throw the reason.
     const exists = this.root !== undefined || this.whyClosed !== undefined;
     if (exists) {
@@ -349,13 +370,14 @@ export class OwnAccount {
     // An unfinished join may have left a copy that has never admitted this node.
     if (this.entry !== undefined) await this.#remove(this.entry);
 
-    // The recovery key signs the genesis, and then admits this device. So it outranks all devices.
+    // The recovery key signs the genesis, and then admits this device. As the oldest key, it can remove every device.
     const recovery = newRecoveryKey(phraseKey, random, accountSeed(phrase));
-    // Keepers can read the founding ops, so the names follow later, encrypted.
+    // The servers that store the account can read these first ops, so the names follow later, encrypted.
     const founder = { ...people.newcomer, name: "", personName: "", phraseKey };
     const admit = (root: Store): Promise<unknown> =>
       keyActor(root, recovery.signer, clock).write(foundingSteps(genesis.hash, recovery, founder));
-    // A draft appears whole or not at all, so no crash leaves an account without the note that has its phrase key.
+    // A *draft* is a store that appears whole or not at all. So no crash leaves an account without the note that has
+    // its phrase key.
     const root = await factory.draft(async (create) => {
       const wanted = { name: STORE_NAME, type: ACCOUNT_TYPE, parent: undefined, isEncrypted: true };
       const made = (await create({ ...wanted, founding: { genesis, admit } })).store!;
@@ -386,21 +408,19 @@ export class OwnAccount {
 
   #otherAccountText(): Reason {
     const move = reason`if both are yours, ${advice("bring-teams", "bring its teams along")}, which gives them to all devices of the account that it enters`;
-    // Deleting an account that has ended only takes it off this device. An archived one would be deleted everywhere.
+    // Deleting an account that has ended only takes it off this device, so that is advised. An archived account is the
+    // exception, because it would be deleted everywhere.
     const { whyEnded } = this;
     const isArchived = whyEnded !== undefined && codeIn(whyEnded)?.code === "account-ended";
     if (whyEnded === undefined || isArchived) return reason`this device has another account: ${move}`;
     return reason`this device has another account, which has ended here: first ${advice("delete-account", "delete it")}; or, ${move}`;
   }
 
-  /**
-   * Removes the account from this node. The teams stay, and so does this device's membership: nothing is written to any
-   * store.
-   */
+  /** Removes the account from this node. It writes to no store, so the teams and this device's membership stay. */
   async discard(): Promise<void> {
     const { inventory, people } = this.ports;
     if (accountHexIn(inventory) === undefined) return;
-    // The node stops using the account's phrase, or a phrase that nobody has any more would seem to cover new stores.
+    // The node stops using the account's phrase, or a phrase that nobody has any more would seem to protect new stores.
     // This comes first, because the check reads the copy.
     if (this.#usesPhraseOfAccount()) await people.usePhrase(undefined);
     await this.#remove(this.entry);
@@ -410,7 +430,7 @@ export class OwnAccount {
     await clearEntering(inventory);
   }
 
-  /** Like `discard`, but also removes the account that this device is moving out of, and its saved phrase. */
+  /** Like `discard`, but also removes the account that this device is moving out of, with the record of that move. */
   async discardAll(): Promise<void> {
     await this.#remove(this.formerEntry);
     if (this.isMoving) await setPendingMove(this.ports.inventory, undefined);
@@ -437,10 +457,12 @@ export class OwnAccount {
     const { catalog, stores, copyGuard, inventory } = this.ports;
     if (entry === undefined) return;
     const wasMember = entry.store?.roster.wasAdmitted(entry.store.author) === true;
-    // With `force`, the guard checks nothing. It only withdraws this node's receipts, so that members stop counting on
-    // this copy, and then calls `letGo`.
+    // With `force`, the guard checks nothing. It only withdraws this node's *receipts*, its confirmations of what it
+    // holds, so that members stop counting on this copy, and then calls `letGo`.
     await copyGuard.release(entry, { force: true, letGo: () => stores.remove(catalog.subtree(entry)) });
-    // A later sign-in brings its own evidence. But one that has failed may be repeated without its passkey.
+    // The *evidence* says how the user has the phrase: as words, or in a passkey. It is deleted with a member's copy,
+    // because a later sign-in notes it again. After a failed sign-in it stays, because the retry may not read the
+    // passkey again.
     if (wasMember) await noteEvidence(inventory, entry.row.genesisHash, undefined);
   }
 }

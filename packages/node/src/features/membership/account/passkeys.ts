@@ -3,8 +3,9 @@
  * Service.
  *
  * A passkey computes a secret, which a page passes in. The phrase is encrypted for that secret, and written to the
- * account's root as a *box*. A new device has no copy of the account, so it shows a keeper a *claim*, which is a hash
- * of the secret. The keeper answers with the box that fits, and the device then recovers with the phrase as usual.
+ * account's store as a *box*. A new device has no copy of the account, so it asks a *keeper*, a server with a copy. It
+ * shows a *claim*, which is a hash of the secret. The keeper answers with the box that fits, and the device then
+ * recovers with the phrase as usual.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf, type Hash } from "@lattice/model";
@@ -17,7 +18,7 @@ import type { AccountTasks } from "./background/account-tasks.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { needsPhrase } from "./phrase-errors.ts";
 import { explainForRecovery } from "./sources/explain-for-recovery.ts";
-import { sourcesOfAccount } from "./sources/whom-to-ask.ts";
+import { sourcesAt } from "./sources/whom-to-ask.ts";
 
 /** A passkey that a page has just read. */
 interface ReadPasskey extends Passkey {
@@ -32,7 +33,7 @@ interface KeeperRequest {
 }
 
 interface AddRequest extends KeeperRequest {
-  /** Default: the one on this device. */
+  /** The account's phrase. Default: the phrase that is still on this device. */
   readonly phrase?: string | undefined;
 }
 
@@ -45,10 +46,7 @@ export class Passkeys {
     this.#own = tasks.parts.own;
   }
 
-  /**
-   * Returns what a page needs to create a passkey. Throws if `add` would lack the phrase, so that no useless passkey is
-   * made.
-   */
+  /** Returns what a page needs to create a passkey. Throws if `add` would lack the phrase. */
   prepare(phrase: string | undefined): { genesisHash: Hash; personName: string } {
     const own = this.#own;
     this.#phraseOrThrow(phrase);
@@ -57,13 +55,15 @@ export class Passkeys {
 
   /**
    * Writes the box, and rehearses a sign-in: it resolves only once the keeper has given the phrase back. It can be
-   * repeated. Only a synced passkey takes the phrase off this device.
+   * repeated. This device deletes its phrase only if the passkey is synced, because any other passkey is lost with its
+   * device.
    */
   async add(passkey: ReadPasskey, request: AddRequest): Promise<void> {
     const own = this.#own;
     const root = own.activeRootOrThrow();
     const phrase = this.#phraseOrThrow(request.phrase);
-    // The page has created the passkey for the account that `prepare` has named, and the user may have taken long.
+    // The page has created the passkey for the account that `prepare` has named, and this device may have changed its
+    // account since.
     if (!equalBytes(root.genesisHash, passkey.genesisHash)) {
       const text = reason`the device has changed its account meanwhile: ${advice("retry", "try again")}`;
       throw new LatticeError("failed-precondition", text);
@@ -119,23 +119,28 @@ export class Passkeys {
     return phrase;
   }
 
-  /** The app passes the phrase on as a plain text, so the device must remember now where it came from. */
+  /**
+   * Remembers that the phrase has come from a passkey. The app passes it to later calls as plain text, which looks like
+   * words that the user has typed.
+   */
   async #noteOpened({ genesisHash, isSynced }: ReadPasskey): Promise<void> {
     await this.#own.phrase.notePasskey(genesisHash, isSynced);
     this.#tasks.noteChange();
   }
 
-  /** Looks up the keeper that the request names. If it has a link instead, the first other peer in that is taken. */
-  async #findKeeper(request: KeeperRequest): Promise<Named> {
-    const own = this.#own;
-    // No copy of the account is passed, because a device that signs in has none.
-    const members = await sourcesOfAccount(own, undefined, request);
-    return otherMembers({ members }, own.ports.self)[0];
+  /**
+   * Looks up the keeper that the request names. If the request has a link instead, this takes the link's first peer
+   * other than this node.
+   */
+  async #findKeeper({ keeper, signal }: KeeperRequest): Promise<Named> {
+    const members = await sourcesAt(this.#own, keeper, signal);
+    return otherMembers({ members }, this.#own.ports.self)[0];
   }
 
   /**
-   * A keeper may hand out the box now, and still not bring the account back later. So the account must name it, it must
-   * have all writes, and it must be *wanted*: it deletes an account for which it has neither a token nor a team.
+   * A keeper may hand out the box now, and still not bring the account back later. So the account must name the keeper,
+   * and the keeper must have all writes. It must also be *wanted*: have a token for the account, or hold one of its
+   * teams. Otherwise it deletes the account.
    */
   async #willKeepAccount({ peer }: Named, root: Store): Promise<boolean> {
     const { own, keepers } = this.#tasks.parts;
@@ -155,8 +160,9 @@ export class Passkeys {
     const { self, clock, reach } = this.#own.ports;
     const { genesisHash } = passkey;
     const contact = { genesisHash, inviter: keeper.peer, addresses: keeper.addresses };
-    // The request must show an invite or the tag of a phrase. It shows the genesis hash as a tag, which fits no phrase.
-    // So a keeper without the box refuses, as it would a recovery with an unknown phrase.
+    // The request must show an invite or a *tag*, the hash by which a store recognizes a phrase. It shows the genesis
+    // hash as a tag, which fits no phrase. So a keeper without the box refuses, as it would a recovery with an unknown
+    // phrase.
     const credentials = {
       recoveryTag: genesisHash,
       passkeyClaim: claimOf(passkey),

@@ -20,7 +20,7 @@ export const PHRASE_IN_BOUND_PASSKEY: Reason = coded(
   reason`the passkey that you have used is not backed up, and is lost with its device: let it show its words, write them down, and ${advice("check-phrase", "type them back")}`,
 );
 
-/** A call has gone ahead with `withoutPhrase`. */
+/** The user has said that the phrase is lost, by going ahead with `withoutPhrase`. */
 export const PHRASE_LOST: Reason = coded(
   "phrase-lost",
   {},
@@ -34,8 +34,9 @@ export function needsPhrase(why: string): LatticeError {
 }
 
 /**
- * The person has a phrase from before they had an account. A new account must use that phrase, and not draw a second
- * one. The call that has failed may take no phrase, so the advice is to save the account, which does.
+ * The person has a phrase from before they had an account. A new account must use that phrase, and not generate a
+ * second one. The call that has failed may have no argument for a phrase. So the advice is to save the account, which
+ * takes one.
  */
 export function needsExistingPhrase(): LatticeError {
   const text = reason`this device's person has a recovery phrase already: ${advice("save-account", "save the account")} with it first`;

@@ -1,9 +1,10 @@
 /**
  * Brings an account and its teams to this device with the recovery phrase, as after the loss of all other devices
- * (accounts.md).
+ * (accounts.md). Driver of recovery/recovery-plan.ts.
  *
- * The phrase determines the account's genesis, so the user needs no link: only the address of a keeper or device that
- * has the account. The account then lists the teams. Each step can be repeated.
+ * An *account* is an encrypted store that lists one person's teams and devices. The phrase determines its *genesis*,
+ * the first write, which identifies the store. So the user needs only the address of a device or a *keeper* (a server)
+ * that has the account. Each step can be repeated.
  */
 import type { Store } from "@lattice/kernel";
 import { LatticeError, say, type Reason } from "@lattice/model";
@@ -14,23 +15,23 @@ import { isCovered } from "../people/phrases.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
 import { enterAccount } from "./enter-account.ts";
 import type { OwnAccount } from "./own-account.ts";
+import { failureToReport, mayAskNext, planRecovery, type RecoveryFacts } from "./recovery/recovery-plan.ts";
 import { explainForRecovery } from "./sources/explain-for-recovery.ts";
 import { awaitReceipts } from "./sources/holders.ts";
-import { sourcesOfAccount, sourcesOfNewerAccount, type Sources } from "./sources/whom-to-ask.ts";
+import { sourcesAmong, type Sources } from "./sources/order-sources.ts";
+import { holdersOf, needsAddress, sourcesAt, sourcesOfMove } from "./sources/whom-to-ask.ts";
 import type { TeamFailure } from "./teams/team-joiner.ts";
 
 export interface RecoveryRequest extends Pick<JoinChoices, "name" | "force" | "signal"> {
   readonly phrase: string;
   /**
-   * An address or a token of a keeper, or an address or a link of another device. A node that has the account, has
-   * imported it, or moves with its teams, needs none.
+   * An address or a token of a keeper, or an address or a link of another device. A node needs none if it has the
+   * account, has imported it, or is bringing teams from another account, and can ask the peers of those.
    */
   readonly keeper?: string | undefined;
 }
 
-/**
- * Enters the account with its phrase, and then each team that it has ever listed. Returns the teams that have failed.
- */
+/** Enters the account with its phrase, and then each team that it has ever listed. Returns those that have failed. */
 export function recover(tasks: AccountTasks, request: RecoveryRequest): Promise<TeamFailure[]> {
   // The background task that fetches teams rests meanwhile, because the recovery enters all of them itself.
   return tasks.parts.joiner.duringRecovery(() => runRecovery(tasks, request));
@@ -58,11 +59,12 @@ async function runRecovery(
   // An earlier join with the phrase may have entered the root like any other store, without making it the account.
   if (earlier !== undefined && own.isActive(earlier)) await own.inTurn(() => own.choose(genesisHash));
   // This sync may be the first to show that the account has removed this device.
-  if (isWorkingAccount(own, earlier)) await syncAccount();
+  if (planRecovery(factsOf(own, earlier, keeper)) === "inside") await syncAccount();
   const copy = own.storeOf(genesisHash);
-  const mustJoin = !isWorkingAccount(own, copy);
-  if (mustJoin) {
-    // The phrase has named that copy, or a team has its key.
+  // `inside`: this device is in the account already. The verdicts `ask-…` say whom to ask for the account.
+  const verdict = planRecovery(factsOf(own, copy, keeper));
+  if (verdict !== "inside") {
+    // The phrase is not mistyped if this node has a copy of its account, or if one of its teams has that phrase.
     const isPhraseRight = copy !== undefined || own.otherRoots().some((root) => isCovered(root, phraseKey));
     const enter = async (members: Sources): Promise<void> => {
       // A join needs a link, so one is built from the derived genesis and the peers to ask.
@@ -71,22 +73,21 @@ async function runRecovery(
         (error: unknown) => explainForRecovery(error, { isPhraseRight }),
       );
     };
-    // A device that moves has teams, so its user need not give an address. A copy of the account knows its holders
-    // better, and can admit this device without them.
-    const needsSources = keeper === undefined && copy === undefined;
-    const ofTeams = own.isMoving && needsSources ? sourcesOfNewerAccount(own) : [];
-    if (ofTeams.length > 0) await enterThroughAny(ofTeams, enter);
-    else await enter(await sourcesOfAccount(own, copy, { keeper, ...choices }));
+    if (verdict === "needs-address") throw needsAddress();
+    if (verdict === "ask-address") await enter(await sourcesAt(own, keeper!, choices.signal));
+    if (verdict === "ask-keepers") await enter(holdersOf(own, copy!).keepers);
+    if (verdict === "ask-keepers-and-devices") await enter(sourcesAmong(holdersOf(own, copy!)));
+    if (verdict === "ask-teams") await enterThroughAny(sourcesOfMove(own), enter);
   }
   // The node adds this phrase to its future teams. If the user has just typed it, the device need not keep it.
   await people.usePhrase(phraseKey);
   await own.phrase.confirmIfTyped(phrase);
 
-  if (mustJoin) await syncAccount();
+  if (verdict !== "inside") await syncAccount();
   const failures = await joiner.enterAll({ ...choices, phrase, onLoss });
 
   // Each recovery adds a device, and a person can have only so many. So `makeRoom` removes devices that have long been
-  // silent. They must leave the account too, so none is removed if this node may not write to it.
+  // silent. They must leave the account too, so none is removed if this node may not write to the account.
   const roots = own.writableRoot ? [own.writableRoot, ...own.teams()] : [];
   const removals = await retirements.makeRoom(roots, { ...choices, phrase });
   joiner.noteRecoveryWarnings([...lossByText.values(), ...removals]);
@@ -106,18 +107,19 @@ async function enterThroughAny(sources: Sources, enter: (members: Sources) => Pr
       return await enter([source]);
     } catch (error) {
       const failure = LatticeError.from(error);
-      if (failure.code !== "not-found" && failure.code !== "unavailable") throw error;
+      if (!mayAskNext(failure)) throw error;
       failures.push(failure);
     }
   }
-  // A peer that has not answered may have the account, so the user must not doubt the phrase then.
-  throw failures.find(({ code }) => code === "unavailable") ?? failures[0]!;
+  throw failureToReport(failures) ?? needsAddress();
 }
 
-/**
- * Whether the copy is already this node's account, has not ended, and can be read in full. Otherwise a join with the
- * phrase repairs it: it admits a removed device again, and brings missing keys.
- */
-function isWorkingAccount(own: OwnAccount, copy: Store | undefined): boolean {
-  return copy !== undefined && copy === own.root && own.whyEnded === undefined && !copy.gate.find("locked");
+function factsOf(own: OwnAccount, copy: Store | undefined, address: string | undefined): RecoveryFacts {
+  return {
+    copy: copy === undefined ? "none" : copy === own.root ? "own" : "imported",
+    hasEnded: own.whyEnded !== undefined,
+    isLocked: own.root?.gate.find("locked") !== undefined,
+    hasAddress: address !== undefined,
+    isMoving: own.isMoving,
+  };
 }

@@ -1,13 +1,16 @@
 /**
  * Saves an account at its user's request: adds all root stores of this node to it, so that one phrase brings them back
- * (accounts.md). A phrase *covers* a store if it has a recovery key there.
+ * (accounts.md). An *account* is an encrypted store that lists one person's teams and devices. A phrase *covers* a
+ * store if it has a recovery key there. A *keeper* is a server that stores encrypted copies.
  *
- * This serves a node with stores from before it had an account, which it then finds or creates. It also repairs an
- * account: it finishes a move that a crash has interrupted, and lists again the teams that only a removed device has
- * added.
+ * This serves a node with stores from before it had an account. The node then finds or creates one. It also repairs an
+ * account. It finishes a *move* of this device from another account, if a crash has interrupted that. And it lists
+ * again the teams that only a removed device has added.
+ *
+ * An *implicit* account is one that the node has created unasked. Its user has never been asked to keep its phrase.
  */
 import type { Store } from "@lattice/kernel";
-import { coded, equalBytes, type Reason } from "@lattice/model";
+import { advice, coded, equalBytes, LatticeError, reason, reasonOf, type Reason } from "@lattice/model";
 import { KEEPER_WAIT_MS } from "../../../limits.ts";
 import { teamName } from "../../../stores/store-name.ts";
 import { addressOf, type KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
@@ -31,68 +34,37 @@ export interface SaveRequest {
   /** The phrase that the person has for their stores, which then becomes that of the account. */
   readonly phrase?: string | undefined;
   /**
-   * Goes ahead without the phrase that the stores have, as when it is lost. They then get the account's as a second
-   * one.
+   * Goes ahead without the phrase that the stores have, as when it is lost. The stores then get the account's phrase as
+   * a second one.
    */
   readonly force?: boolean;
+  /** Creates the account even if a keeper that may have it does not answer. Default: `force`. */
+  readonly mayMissAccount?: boolean | undefined;
   /** Also gives the account to this keeper, with a token of its own. */
   readonly keeper?: KeeperChoice | undefined;
+}
+
+/** The account that belongs to a phrase of the user's own. */
+interface WantedAccount extends Pick<SaveRequest, "mayMissAccount"> {
+  readonly phrase: string;
 }
 
 /** Returns warnings. */
 export async function saveAccount(tasks: AccountTasks, move: Mover, request: SaveRequest): Promise<Reason[]> {
   const { own, keepers } = tasks.parts;
-  const { phrase, force = false, keeper } = request;
-  const moveWarnings: Reason[] = own.isMoving
-    ? await finishMove(own, move, phrase ?? own.phrase.unsaved)
-    : [];
-  if (phrase !== undefined) moveWarnings.push(...(await adoptPhrase(tasks, move, phrase)));
-
-  if (own.root === undefined && phrase !== undefined) {
-    if (!force) assertPhraseOfStores(own, phrase);
-    await findAccount(tasks, phrase);
-  }
-  if (force) await ensureDespiteOtherPhrase(own, phrase);
-  else await ensureAccount(tasks, phrase);
-  // The stores are listed like new teams. So this syncs the account, and makes sure that the node has its phrase key,
-  // which `listAllRoots` needs. No phrase is passed, because the lines above have checked it.
-  await prepareForNewTeam(tasks, undefined);
-
-  const listingWarnings = await listAllRoots(own);
-  if (keeper !== undefined) await keepers.add(keeper);
+  const ofMove = own.isMoving ? await finishMove(own, move, request.phrase ?? own.phrase.unsaved) : [];
+  const ofOpening = await openAccount(tasks, move, request);
+  const ofListing = await listAllRoots(tasks);
+  if (request.keeper !== undefined) await keepers.add(request.keeper);
   await tasks.settle(...own.teams());
   await awaitConfirmation(tasks);
-  return [...moveWarnings, ...listingWarnings];
-}
-
-/**
- * Gives a connected keeper a moment to confirm the data, because `settle` sends only the roots. The caller would
- * otherwise report an account as unsaved just before it is saved.
- */
-async function awaitConfirmation(tasks: AccountTasks): Promise<void> {
-  const { own } = tasks.parts;
-  const isDecided = async (): Promise<boolean> =>
-    !(await recoveryGaps(tasks.parts)).some(({ isClosing }) => isClosing === true);
-  if (await isDecided()) return;
-  // A keeper sends its receipts without the usual delay when it is asked.
-  await Promise.all([own.rootOrThrow(), ...own.teams()].map((root) => own.ports.custody.refresh(root)));
-  await tasks.until(isDecided, { timeoutMs: KEEPER_WAIT_MS, signal: undefined });
-}
-
-/** Takes the teams of an implicit account into the account of the user's own phrase. Returns warnings. */
-export async function adoptPhrase(tasks: AccountTasks, mover: Mover, phrase: string): Promise<Reason[]> {
-  const { own } = tasks.parts;
-  if (!own.isImplicit || isPhraseKeyOf(own.rootOrThrow(), keysOfPhrase(phrase).publicKey)) return [];
-  const { warnings } = await mover.run({ phrase, signal: new AbortController().signal }, async () => {
-    await findAccount(tasks, phrase);
-    await ensureAccount(tasks, phrase);
-  });
-  return warnings;
+  return [...ofMove, ...ofOpening, ...ofListing];
 }
 
 async function finishMove(own: OwnAccount, mover: Mover, phrase: string | undefined): Promise<Reason[]> {
   const move = pendingMove(own.ports.inventory)!;
-  // An implicit account has followed a link without that phrase, and has kept its own in the open.
+  // A device that leaves an implicit account through a link is given no phrase. The record of its move has the old
+  // phrase unencrypted, so finishing that move needs no phrase either.
   const isByLinkAlone = move.unsavedPhrase !== undefined && move.sealedPhrase === undefined;
   if (phrase !== undefined) own.phrase.assert(phrase);
   else if (!isByLinkAlone) throw needsPhrase("finishing the move needs the phrase of the new account");
@@ -104,53 +76,106 @@ async function finishMove(own: OwnAccount, mover: Mover, phrase: string | undefi
   return warnings;
 }
 
+/** Gives this node an account: that of the request's phrase, or any if the request has none. Returns warnings. */
+async function openAccount(tasks: AccountTasks, mover: Mover, request: SaveRequest): Promise<Reason[]> {
+  const { own } = tasks.parts;
+  const { phrase, force = false, mayMissAccount = force } = request;
+  if (phrase === undefined) {
+    await (force ? createAccount(tasks, undefined) : ensureAccount(tasks));
+    return [];
+  }
+  // The phrase is checked here only if a new account may result. An account that is in use checks it by itself.
+  if (!force && (own.root === undefined || own.isUnused)) assertPhraseOfStores(own, phrase);
+  if (own.isImplicit) return await adoptPhrase(tasks, mover, { phrase, mayMissAccount });
+  await findOrCreateAccount(tasks, { phrase, mayMissAccount });
+  return [];
+}
+
 /**
  * Catches a wrong phrase, which would create an account that is not the person's. The phrase must cover a store, or be
- * the one that the node uses for new stores. If the node and its stores have no phrase at all, any is accepted.
+ * the one that the node uses for new stores. If the person has no phrase at all, any is accepted.
  */
 function assertPhraseOfStores(own: OwnAccount, phrase: string): void {
   const { publicKey } = keysOfPhrase(phrase);
   const { phraseKey } = own.ports.people.newcomer;
   const roots = rootsWithPhrase(own);
-  if (roots.some((root) => isCovered(root, publicKey))) return;
-  const isAccepted = phraseKey === undefined ? roots.length === 0 : equalBytes(phraseKey, publicKey);
-  if (!isAccepted)
+  const isKnown =
+    roots.some((root) => isCovered(root, publicKey)) ||
+    (phraseKey !== undefined && equalBytes(phraseKey, publicKey));
+  // The person has not chosen the phrase of an implicit account, so that phrase does not count as theirs.
+  const hasPhrase = roots.length > 0 || (phraseKey !== undefined && !own.isImplicit);
+  if (hasPhrase && !isKnown)
     throw wrongPhrase(mayBeNewer("this phrase covers none of this node's stores", SYNC_AND_RETRY));
+}
+
+/** Replaces an implicit account with that of the user's own phrase, and takes its teams along. Returns warnings. */
+export async function adoptPhrase(
+  tasks: AccountTasks,
+  mover: Mover,
+  wanted: WantedAccount,
+): Promise<Reason[]> {
+  const { own } = tasks.parts;
+  const { phrase } = wanted;
+  if (!own.isImplicit || isPhraseKeyOf(own.rootOrThrow(), keysOfPhrase(phrase).publicKey)) return [];
+  // A move does not leave an unused account, which has nothing to take along.
+  await own.inTurn(async () => (own.isUnused ? await own.discard() : undefined));
+  const { signal } = new AbortController();
+  const { warnings } = await mover.run({ phrase, signal }, () => findOrCreateAccount(tasks, wanted));
+  return warnings;
 }
 
 /**
  * Another device of the person may have created the account already, so the keepers of this node's stores are asked for
- * it. If none has it, this device creates it too. Both copies have the same genesis, and merge later.
+ * it. This device creates it only if each keeper has answered that it lacks the account.
+ *
+ * A second copy would be the same store, and would merge with the first later. But this device would not enter the
+ * teams of the other devices, nor admit those devices to its own teams.
  */
-async function findAccount(tasks: AccountTasks, phrase: string): Promise<void> {
+async function findOrCreateAccount(
+  tasks: AccountTasks,
+  { phrase, mayMissAccount }: WantedAccount,
+): Promise<void> {
   const { own } = tasks.parts;
-  // The node may use another phrase for new stores so far, and creating the account would then refuse this one.
-  await own.ports.people.usePhrase(keysOfPhrase(phrase).publicKey);
-  const addresses = own
-    .otherRoots()
-    .flatMap((root) => own.encryption.keepers.listOf(root).present.map(addressOf));
-  for (const keeper of new Set(addresses)) {
-    // A failure is normal: most keepers do not have the account, and it may not exist yet.
-    if (!own.root) await recover(tasks, { phrase, keeper }).catch(() => undefined);
+  const keepers = own.otherRoots().flatMap((root) => own.encryption.keepers.listOf(root).present);
+  const failures: LatticeError[] = [];
+  for (const keeper of new Set(keepers.map(addressOf))) {
+    if (own.root !== undefined) break;
+    await recover(tasks, { phrase, keeper }).catch((error) => failures.push(LatticeError.from(error)));
   }
+
+  const doubt = failures.find(({ code }) => code !== "not-found");
+  if (own.root === undefined && doubt !== undefined && mayMissAccount !== true) {
+    const text = reason`a keeper may have your account already, but this device could not get it: ${reasonOf(doubt)}; or ${advice("force", "force it")}`;
+    throw new LatticeError(doubt.code, text, { cause: doubt });
+  }
+  await createAccount(tasks, phrase);
 }
 
 /**
- * Like `ensureAccount`, but without its refusal if the stores have a phrase already. A new account must have the phrase
- * that the node uses for new stores, so the node first gives that one up. An unsaved phrase stays: an earlier attempt
- * has drawn it for this account.
+ * Like `ensureAccount`, but also if the person has another phrase. The node then stops using that other phrase for new
+ * stores, because they must get the account's phrase. An unsaved phrase is one that an earlier attempt has generated
+ * for this account.
  */
-async function ensureDespiteOtherPhrase(own: OwnAccount, phrase: string | undefined): Promise<void> {
-  if (own.root === undefined && own.phrase.unsaved === undefined) await own.ports.people.usePhrase(undefined);
-  await own.inTurn(() => own.ensure(phrase));
+async function createAccount(tasks: AccountTasks, phrase: string | undefined): Promise<void> {
+  const { own } = tasks.parts;
+  await own.inTurn(async () => {
+    const words = phrase ?? own.phrase.unsaved;
+    const phraseKey = words === undefined ? undefined : keysOfPhrase(words).publicKey;
+    if (own.root === undefined && own.whyClosed === undefined) await own.ports.people.usePhrase(phraseKey);
+    await own.ensure(phrase).finally(() => tasks.noteChange());
+  });
 }
 
 /**
- * Adds the account's phrase to each root that lacks it, and lists the root. Returns a warning if any has got the phrase
- * only now.
+ * Adds the account's phrase to each root that lacks it, and lists the root. Returns a warning if any root has got the
+ * phrase only now.
  */
-async function listAllRoots(own: OwnAccount): Promise<Reason[]> {
+async function listAllRoots(tasks: AccountTasks): Promise<Reason[]> {
+  const { own } = tasks.parts;
   const { people } = own.ports;
+  // The stores are listed like new teams. This syncs the account, and throws unless the node then has the phrase's
+  // public key.
+  await prepareForNewTeam(tasks, undefined);
   const phraseKey = people.newcomer.phraseKey!;
   const isInAccount = (root: Store): boolean =>
     own.hasTeam(root) && !isAddedByRemovedDevice(own.listed(root)!) && isCovered(root, phraseKey);
@@ -159,8 +184,8 @@ async function listAllRoots(own: OwnAccount): Promise<Reason[]> {
   for (const root of own.otherRoots().filter((each) => !isInAccount(each))) {
     // A phrase that another device has replaced may have leaked, so it must not come back.
     if (!isCovered(root, phraseKey) && newerRecoveryKeys(own.notes, root).length === 0) {
-      // A key outranks only younger ones, so a phrase that is added now cannot remove the present devices. If the store
-      // takes no phrase, it is listed anyway, and a finding says that it is not covered.
+      // A key can remove only younger keys, so a phrase that is added now cannot remove the present devices. If the
+      // store takes no phrase, it is listed anyway, and a warning in the status says that it is not covered.
       const isAdded = await people.cover(root);
       if (isAdded) lateTeams.push(teamName(root));
     }
@@ -171,4 +196,19 @@ async function listAllRoots(own: OwnAccount): Promise<Reason[]> {
   const teams = lateTeams.join(", ");
   const text = `in ${teams}, the phrase can remove only the devices that you add from now on`;
   return [coded("phrase-added-late", { teams }, text)];
+}
+
+/**
+ * Gives a connected keeper a moment to confirm the data, because `settle` sends only the root stores, not their
+ * children. The caller would otherwise report an account as unsaved just before it is saved.
+ */
+async function awaitConfirmation(tasks: AccountTasks): Promise<void> {
+  const { own } = tasks.parts;
+  // A gap `isClosing` if a connected keeper only needs more time.
+  const isDecided = async (): Promise<boolean> =>
+    !(await recoveryGaps(tasks.parts)).some(({ isClosing }) => isClosing === true);
+  if (await isDecided()) return;
+  // A keeper sends its confirmations without the usual delay when it is asked.
+  await Promise.all([own.rootOrThrow(), ...own.teams()].map((root) => own.ports.custody.refresh(root)));
+  await tasks.until(isDecided, { timeoutMs: KEEPER_WAIT_MS, signal: undefined });
 }

@@ -1,6 +1,7 @@
 /**
- * The words with which a message names a device or a team of the account, so that a command or a call finds exactly that
- * one. A name reads best, but anybody can choose it, even a thief. So an ambiguous name gives way to the start of an id.
+ * The words with which a message names a device or a team of the account. A command or a call must find exactly that
+ * one. A name reads best, but anybody can choose it, even a thief. So if Ann has two devices named "laptop", a message
+ * names each by the start of its key. A team gets the start of its id.
  */
 import type { Store } from "@lattice/kernel";
 import { storeIdOf, type PubKey } from "@lattice/model";
@@ -28,6 +29,7 @@ export function teamSelector(own: OwnAccount, team: ListedTeam): string {
 
 /** Names a team or an account in a sentence. The user of an app never sees the name of the account's store. */
 export function rootLabel(root: Store): string {
+  // The first write of every account has this fixed timestamp.
   const isAccount = root.history.genesis.intention.timestamp === ACCOUNT_TIMESTAMP;
   return isAccount ? "your account" : `"${teamName(root)}"`;
 }

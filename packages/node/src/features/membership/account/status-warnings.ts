@@ -1,8 +1,11 @@
 /**
- * The warnings in the status of an account, which say why the phrase and a keeper would not bring everything back.
+ * The warnings in the status of an account, which say why the phrase and a keeper would not bring everything back. A
+ * *keeper* is a server that stores encrypted copies. A *root* is a store without a parent: a team, or the account
+ * itself.
  *
- * They include the findings that the node reports anyway. The rest concern choices, such as a team without a keeper, or
- * come from other features, and show only to a user who asks for the account's status.
+ * They include the *findings*: the problems that the node reports even unasked. The other warnings concern choices,
+ * such as a team without a keeper, or come from other features. They show only to a user who asks for the account's
+ * status.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -18,7 +21,8 @@ import {
   type Reason,
 } from "@lattice/model";
 import { teamName } from "../../../stores/store-name.ts";
-import { hasAllWrites } from "../../copies/custody/standing.ts";
+import { hasAllWrites } from "../../copies/custody/copy-status.ts";
+import { missedWriteFindings } from "../members/follow-up/missed-write-findings.ts";
 import { accountFindings, teamFindings } from "./account-findings.ts";
 import type { AccountParts } from "./account-parts.ts";
 import type { OwnAccount } from "./own-account.ts";
@@ -31,8 +35,8 @@ const ADD_KEEPER = reason`an admin can ${advice("add-keeper", "add a keeper")}`;
 /** All warnings except `absentFileWarnings`, which must be awaited. */
 export function statusWarnings(parts: AccountParts): Reason[] {
   const { own, joiner } = parts;
-  // The steps of a sign-out would look like a removal, a missing team and a damaged account. An earlier end is still
-  // true, and the sign-out may yet be refused.
+  // The steps of a sign-out would look like a removal, a missing team and a damaged account. So one warning at most
+  // remains: that the account had ended before the sign-out, which may yet be refused.
   if (own.isBeingRemoved) return own.whyEndedBeforeSignOut ? [own.whyEndedBeforeSignOut] : [];
   const { root, whyClosed, whyEnded } = own;
   const withTeamName = (team: Store): Reason[] =>
@@ -55,7 +59,20 @@ function rootWarnings(parts: AccountParts, account: Store): Reason[] {
     ...own.encryption.keepers.findings(account),
     ...own.ports.retirements.crowding(account),
     ...silentKeepersOfAccount(own, account),
+    ...missedPrivateWrites(own, account),
   ];
+}
+
+/**
+ * Warns of private writes that a device has made before its removal, and that have lost their effect because the
+ * remover had not seen them. Only the account's children are checked, because the root's lists of teams and phrases
+ * count even after a removal.
+ */
+function missedPrivateWrites({ ports }: OwnAccount, account: Store): Reason[] {
+  return ports.catalog
+    .below(account)
+    .flatMap((child) => missedWriteFindings(child, ports, "keep-private-writes"))
+    .map((finding) => reason`private tables: ${finding}`);
 }
 
 /**
@@ -86,8 +103,8 @@ function teamWarnings(own: OwnAccount, root: Store): Reason[] {
 }
 
 /**
- * A full keeper refuses each store of a team with the same words, so one warning is enough. An app shows it in its other
- * teams too, so its data names the team.
+ * A full keeper refuses each store of a team with the same words, so one warning is enough. An app shows this warning
+ * in its other teams too, so the warning's data names the team.
  */
 function fullKeepers({ encryption }: OwnAccount, root: Store): Reason[] {
   for (const trouble of encryption.keepers.troubles(root)) {
@@ -108,8 +125,9 @@ export function isAboutToBeListed(own: OwnAccount, root: Store): boolean {
 }
 
 /**
- * A new device takes no checkpoint that a revocation has cut, so it would lack all writes that this checkpoint has
- * replaced. Pruning reports such a checkpoint with the advice to prune again.
+ * A *checkpoint* is a snapshot that replaces old writes. It is *cut* if the removal of its author has undone it. A new
+ * device does not accept a cut checkpoint, so it would lack all those writes. Pruning reports such a checkpoint with
+ * the advice to prune again, by which this function recognizes it.
  */
 export function cutCheckpointWarnings({ ports }: OwnAccount, root: Store): Reason[] {
   return ports.catalog
@@ -121,12 +139,12 @@ export function cutCheckpointWarnings({ ports }: OwnAccount, root: Store): Reaso
 /** Warns if neither a keeper nor a second device of the person has the team. */
 function copyWarnings(own: OwnAccount, root: Store): Reason[] {
   if (own.ports.membership.keepersOf(root).length > 0) return silentKeepers(own, root, ADD_KEEPER);
-  // A user who has only made plain roots has not asked for a keeper.
+  // A user who has only made unencrypted stores has not asked for an account (it is *implicit*), or for a keeper.
   if (hasSecondDevice(own, root) || (cipherOf(root) === undefined && own.isImplicit)) return [];
 
   const link = advice("link-device", "link one");
   const remedy = own.devices.length > 1 ? reason`start another device of yours, or ${link}` : link;
-  // A page cannot link a device without a keeper.
+  // A node in a browser page cannot link a device without a keeper.
   const orSecondDevice =
     own.ports.transport.isPage === true ? "" : reason`; for a copy on a second device, ${remedy}`;
   const text = reason`it has no keeper, so the phrase alone does not bring it back: ${howToGetKeeper(root)}${orSecondDevice}`;
@@ -140,18 +158,19 @@ export function howToGetKeeper(root: Store): Reason {
 }
 
 /**
- * Warns of files that this device lacks and no keeper has confirmed. Waiting does not help if their only holder is gone.
- * The team would then never be saved, and nothing else would say why. A keeper that cannot read its storage confirms
- * nothing either, so the files may still be intact.
+ * Warns of files that this device lacks and no keeper has confirmed. Waiting does not help if their only holder is
+ * gone. The team would then never be saved, and nothing else would say why. A keeper that cannot read its storage
+ * confirms nothing either, so the files may still be intact.
  */
 export async function absentFileWarnings({ ports }: OwnAccount, root: Store): Promise<Reason[]> {
   const team = teamName(root);
-  const { standings, parts } = await ports.custody.report(root);
+  const { copyStatuses, parts } = await ports.custody.report(root);
   // Only an online keeper with all writes shows which files nobody has given it. Any other may just be behind.
-  const keepers = standings.filter((each) => each.isKeeper && each.isOnline && hasAllWrites(each));
+  const keepers = copyStatuses.filter((each) => each.isKeeper && each.isOnline && hasAllWrites(each));
   if (keepers.length === 0) return [];
 
-  // Files that are here do not count, even if a keeper has no room for them. `parts` are the root and its children.
+  // For each keeper, this counts the files that neither it nor this device has. Files that are here do not count, even
+  // if a keeper has no room for them. `parts` are the root and its children.
   const counts = keepers.map(({ key }) =>
     parts.reduce(
       (sum, part) => sum + part.absentFileCount - (part.heldAbsentCounts.get(bytesKey(key)) ?? 0),

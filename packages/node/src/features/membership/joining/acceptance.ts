@@ -3,6 +3,10 @@
  *
  * With an invite or a recovery phrase, a member or keeper that the token names must admit this node first. With a link
  * alone, a member must know it already. The node creates no store here, but it remembers the addresses that it hears.
+ *
+ * The *genesis* is a store's first write, whose hash identifies the store. A *keeper* is a server that stores and
+ * forwards a team's encrypted writes. A *root* is a store without a parent, which holds the members of all stores below
+ * it.
  */
 import { parseGenesis, verifyGenesis } from "@lattice/kernel";
 import { advice, equalBytes, LatticeError, reason, type PubKey } from "@lattice/model";
@@ -20,6 +24,7 @@ import { isKeeperIgnorant } from "./refusals.ts";
 /** The node that wants to join. */
 export interface Asker extends Pick<AskOptions, "self" | "clock" | "signal" | "sparesInvite" | "hasBackup"> {
   readonly method: JoinMethod;
+  /** This node's key and names, with which it is admitted. */
   readonly newcomer: Newcomer;
   readonly reach: Reach;
 }
@@ -53,8 +58,8 @@ function byInvite(method: By<"invite" | "recovery-by-invite">, asker: Asker): Pr
 
 /**
  * A member asks a node that it does not know to *enrol*: to sign its own admission. A former member must decline,
- * because a member with an old copy may never have heard of it, and would make it a second person. The error is about
- * that member, and its code lets the join go on to the next one.
+ * because enrolling would make its user a second person. Only a member with an old copy would ask it to. The "it" in
+ * the error is that member, and the code `unavailable` lets the join go on to the next one.
  */
 function withoutEnrolment(credentials: Credentials): Credentials {
   const enrol = (): Promise<never> =>
@@ -88,15 +93,15 @@ async function byPhrase(link: Link, recovery: Recovering, asker: Asker): Promise
   const { genesisHash } = link;
   const credentials = phraseCredentials(recovery, genesisHash, asker.newcomer);
   // Any member can answer a recovery. The first one takes the place of an inviter: it is asked first, and its refusal
-  // is final, except as `hasBackup` says.
+  // is final. With `hasBackup`, the refusal of a keeper that has lost data is not.
   const [{ peer: inviter, addresses }, ...others] = otherMembers(link, asker.self);
   const helpers = others.map((member) => ({ ...member, admits: true }));
   try {
     return await askContacts({ genesisHash, inviter, addresses, helpers }, credentials, asker);
   } catch (error) {
-    // A keeper that the team has left knows no phrase of it any more, but the link may also name the present one. So if
-    // the first member was a keeper, and has refused the phrase as unknown, the link's other keepers are tried without
-    // it.
+    // A keeper that the team has left knows no phrase of it any more, but the link may also name the team's present
+    // keeper. So if the first member was a keeper, and has refused the phrase as unknown, only the link's other keepers
+    // are tried.
     const keepers = link.members.filter(({ isKeeper }) => isKeeper === true);
     const otherKeepers = keepers.filter(({ peer }) => !equalBytes(peer, inviter));
     const wasKeeperAsked = otherKeepers.length < keepers.length;
@@ -124,8 +129,5 @@ async function askContacts(contacts: Contacts, credentials: Credentials, asker: 
   // Those of the inviter come from the user's token, so they are trusted even if they are private, as in a VPN.
   for (const { peer, addresses } of grant.peers) book.learn(peer as PubKey, addresses, sourceOf(channel));
   book.trust(contacts.inviter, contacts.addresses);
-
-  // Release 0.1 does not say whether this node was a member, but the creator of the store certainly was.
-  const isCreator = equalBytes(verifyGenesis(grant.genesis, contacts.genesisHash).author, asker.self);
-  return { ...grant, contact: channel.peer, wasMember: grant.wasMember ?? isCreator };
+  return { ...grant, contact: channel.peer };
 }

@@ -1,9 +1,10 @@
 /**
  * Converts between the link that adds a device to an account and the invite in it (accounts.md).
  *
- * An account is a root store with one person, so a new device joins it with an ordinary invite for a device, a
- * *ticket*. The holder of that ticket gets into all teams of the account. So its text has a prefix of its own, the
- * *head*, and nobody takes it for the invite to one team. The rest of the text is the same:
+ * An *account* is a private store that lists one person's devices and teams. That person is its only member, so a new
+ * device joins it with an ordinary invite for a device. This file calls that invite a *ticket*. Its holder gets into
+ * all teams of the account. So users see it with another prefix, as a *link*, and nobody takes it for the invite to one
+ * team. The rest of the text is the same:
  *
  *   ticket  lattice2…
  *   link    latticeaccount2…
@@ -11,21 +12,21 @@
 import { advice, coded, LatticeError, reason } from "@lattice/model";
 import { tokenBody } from "@lattice/systemstore";
 
-const HEAD = "latticeaccount2";
+const PREFIX = "latticeaccount2";
 
-/** The "2" in both heads is the version of the format, and stays. */
+/** The "2" in both prefixes is the version of the format, and stays. */
 export function linkOfTicket(token: string): string {
   return token.replace(/^lattice/, "latticeaccount");
 }
 
 /** Also true of a link that is damaged, so that its user is told of that, and not that it is the wrong kind of text. */
 export function isAccountLink(text: string): boolean {
-  return tokenBody(HEAD, text) !== undefined;
+  return tokenBody(PREFIX, text) !== undefined;
 }
 
 /** Throws `invalid-argument` if the text is not a link. */
 export function ticketOfLink(link: string): string {
-  const body = tokenBody(HEAD, link);
+  const body = tokenBody(PREFIX, link);
   if (body !== undefined) return `lattice2${body}`;
   const said = reason`this is not the link of an account, which starts with "latticeaccount2"; with an invite, ${advice("join-team", "join the team")}`;
   throw new LatticeError("invalid-argument", coded("link-not-for-account", {}, said));

@@ -2,8 +2,12 @@
  * The members' side of joining (weaver.md §7). Service.
  *
  * It makes the two kinds of tokens: an *invite* admits a newcomer, and a *link* only leads a member, or the holder of a
- * recovery phrase, back to a store. It also registers the handler that answers requests to join, and reports those
- * joins that somebody should look at.
+ * recovery phrase, back to a store. It also registers the handler that answers requests to join, and reports doubtful
+ * joins as *findings*, which are warnings in a store's status.
+ *
+ * A *root* is a store without a parent, which holds the members of all stores below it. A *keeper* is a server that
+ * stores and forwards a team's encrypted writes. A *readmission* is an admin's op that gives a former member a role
+ * again.
  */
 import {
   bytesKey,
@@ -29,6 +33,7 @@ import type { People } from "../people/people.ts";
 import { secondUses, type SecondUse } from "./invite-uses.ts";
 import { ReadmissionRequests } from "./readmission-requests.ts";
 import { contactsOf, helpersOfInvite } from "./token-contacts.ts";
+import type { Inventory } from "../../../stores/inventory.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Startup } from "../../../stores/startup.ts";
 import type { LastSeen } from "../../../sessions/last-seen.ts";
@@ -38,6 +43,7 @@ export interface AdmissionsOptions extends AnswerPorts {
   readonly transport: Transport;
   readonly random: Random;
   readonly people: Pick<People, "name">;
+  readonly inventory: Inventory;
   readonly membership: Membership;
   readonly lastSeen: LastSeen;
   readonly startup: Startup;
@@ -49,7 +55,7 @@ export class Admissions implements NodeFeature {
 
   constructor(options: AdmissionsOptions) {
     this.#options = options;
-    this.#readmissionRequests = new ReadmissionRequests(options.clock);
+    this.#readmissionRequests = new ReadmissionRequests(options);
 
     const answer = answerJoins(options, this.#readmissionRequests);
     options.transport.handle(JOIN_PROTOCOL, (channel) => {
@@ -71,8 +77,8 @@ export class Admissions implements NodeFeature {
   }
 
   /**
-   * Whether a readmission would add a member who cannot sign in. A thief may have deleted the account, so a person who
-   * asks to come back is an exception.
+   * Whether a readmission would add a member who cannot sign in, because they have deleted their account. A thief may
+   * have done that, so this is false if the person asks to come back.
    */
   cannotReturn(root: Store, member: PubKey): boolean {
     return hasDeletedAccount(root.system, member) && !this.#readmissionRequests.isAsking(root, member);
@@ -82,8 +88,9 @@ export class Admissions implements NodeFeature {
   async invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
     const { transport, reach, features, random } = this.#options;
     // Any later removal ends an invite for a group, or the removed member could return with it. Nodes revoke replaced
-    // phrases by themselves, and that counts as a removal, so it is done first. It is skipped if the gate blocks
-    // automatic writes, and in a child store, for which `createInvite` throws.
+    // recovery phrases by themselves, and that counts as a removal. So `bindRetiredPhrases` does it before the invite
+    // exists. It is skipped if this node may not write unasked now, and in a child store, for which `createInvite`
+    // throws.
     const isForGroup = (invite.uses ?? 1) > 1;
     if (isForGroup && store.parent === undefined && !store.gate.check("automatic-write"))
       await bindRetiredPhrases(store, random);
@@ -115,7 +122,7 @@ export class Admissions implements NodeFeature {
     });
   }
 
-  /** The `member` has joined with an invite that had admitted as many as it should. */
+  /** The `member` has joined with an invite that was used up already. */
   #warnOfSecondUse(store: Store, { member, invite }: SecondUse): Reason {
     const { membership } = this.#options;
     // `usedBy` is the key of the invite's first user.
@@ -130,25 +137,27 @@ export class Admissions implements NodeFeature {
 }
 
 interface Head {
+  /** The id of an author's latest change of the members. Ids sort by time. */
   readonly id: Uint8Array;
   /** The highest role that its author has had, if the author has ever revoked somebody. */
   readonly removerRole: Role;
 }
 
 /**
- * The *heads* of a link: the latest change of the members by each author. A recovery builds on them, so that no member
- * can hide a removal from it. A link has room for only a few. So authors that have revoked somebody come first, by
- * their role, then the newest. `encodeStoreLink` keeps the first ones.
+ * The *heads* of a link: the latest change of the members by each author. A device that recovers with the link refuses
+ * a copy without them, so no member can hide a removal from it. A link has room for only a few. So authors that have
+ * revoked somebody come first, by their role, then the newest. `encodeStoreLink` keeps the first ones.
  */
 function headsOf({ system, history, author: self }: Store): Uint8Array[] {
   const headByAuthor = new Map<string, Head>();
   for (const { id, author, op, void: voidReason } of system.ops()) {
     const hasEffect = voidReason === "";
     if (!changesMembers(op) || !hasEffect) continue;
-    // A write that is dated too far ahead may still be redated, and so get another id.
+    // This node holds back its own writes that are dated too far ahead. It may still correct their dates, which changes
+    // their ids.
     if (equalBytes(author, self) && history.unsent.waitMs(idTimestamp(id)) > 0) continue;
 
-    // The revocation of an invite only closes it.
+    // An invite is a key too, but revoking it only ends the invite, and removes no member.
     const isRemoval =
       op.op.oneofKind === "revoke" && system.inviteTermOf(op.op.revoke.member as PubKey) === undefined;
     // The ops come in the order of time, so a later change replaces the author's head, but keeps the role of its

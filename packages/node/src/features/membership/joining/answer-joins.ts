@@ -1,9 +1,10 @@
 /**
  * Serves the channels on which newcomers ask to join a store. `grantJoin` decides each request. This file finds the
- * store for it, and tells the rest of the node when a newcomer is in.
+ * store for it, and tells the rest of the node when a newcomer is in. A *newcomer* is the node that asks. A *root* is a
+ * store without a parent, which holds the members.
  *
- * A keeper runs this too. Only there is `keeping` set, whose hooks limit and pace joins, and add the keeper's own
- * faults to an answer.
+ * A *keeper*, a server that stores a team's encrypted writes, runs this too. Only a keeper sets `keeping`. Its hooks
+ * limit and pace joins, and tell the newcomer of the keeper's own faults, such as lost data.
  */
 import { equalBytes, type Clock } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
@@ -55,7 +56,7 @@ export function answerJoins(
         limiter,
         // This is called only for a newcomer that is in, so the store exists.
         peers: () => reach.addressList(store!),
-        // A former member needs a readmission by an admin, who learns of the request from a finding.
+        // Only an admin can let a former member back in. Admins see the noted request as a warning.
         onAsksBack: (root, key) => readmissionRequests.note(root, key),
         isOut: (root) =>
           departures.stateOf(root)?.kind === "leaving" || departures.whyOut(root) !== undefined,
@@ -66,8 +67,8 @@ export function answerJoins(
     const deciding = store && keeping?.paceJoin ? keeping.paceJoin(store, decide) : decide();
     const grant = await (keeping?.explainJoin?.(request, deciding) ?? deciding);
 
-    // The newcomer is not in yet if it must still sign its enrolment, and send a second request with it. A passkey only
-    // asks for its *box*, an encrypted copy of a recovery phrase, and joins nothing.
+    // With `enrol`, the newcomer is not in yet: it must sign its own admission, and send that in a second request. A
+    // passkey only asks for its *box*, an encrypted copy of a recovery phrase, and joins nothing.
     if (grant.enrol !== undefined || grant.passkeyBox !== undefined) return grant;
 
     // `grantJoin` refuses every request for a store that this node lacks.

@@ -1,9 +1,13 @@
 /**
- * The last step of a join, when this node has the store: brings the node and its person in that store into line
- * (people.md §4).
+ * The last step of a join, when this node has the store. A node saves its person's name and the public key of their
+ * recovery phrase. Each store knows the person's name and phrase too, so this copies what one side lacks (people.md
+ * §4).
  *
  * The node takes the person's name, and the phrase of a recovery, unless it has its own. After an invite, it adds its
- * own recovery phrase to a person that has none. A phrase *covers* a store if it can bring the person back there.
+ * own recovery phrase to a person that has none.
+ *
+ * A *recovery* is a join with a phrase. The phrase opens a *recovery key* in the store, which admits this node as a
+ * device of its person. A phrase *covers* a store in which it has such a key.
  */
 import type { Store } from "@lattice/kernel";
 import type { Clock, PubKey, Reason } from "@lattice/model";
@@ -19,6 +23,7 @@ interface Arrival {
   readonly clock: Clock;
   /** Set if the join was a recovery. */
   readonly phrase: string | undefined;
+  /** The token was an invite, and not a link. */
   readonly isInvited: boolean;
 }
 
@@ -29,10 +34,11 @@ export async function arriveAsPerson(
 ): Promise<Reason[]> {
   const { system, author } = root;
   // Only a phrase that the user has typed becomes the node's. After an invite for a device, the node does not take the
-  // phrase of the person that it has joined: the invite's maker could then take over every store that it creates.
+  // phrase of the person that it has joined: the invite's maker could then take over every store that this node
+  // creates.
   if (phrase !== undefined && !people.hasPhrase) await people.usePhrase(keysOfPhrase(phrase).publicKey);
   const hasName = people.name !== "";
-  // Another node has written the name, so it is cut to the length that this node allows.
+  // Another node has written the name, so it is shortened to the length that this node allows.
   if (!hasName && system.isPersonNamed(author))
     await people.useName(system.personName(author).slice(0, NODE_NAME_CHARS_MAX));
   if (phrase !== undefined) await takeRoleOfPhrase(root, { people, clock, phrase });
@@ -44,13 +50,14 @@ export async function arriveAsPerson(
   // A phrase that the store has had before may have been removed because it has leaked, so it is not added again.
   if (isKnownPhrase(root, phraseKey))
     return ["the recovery phrase no longer covers this node in this store: make a new one"];
+  // `cover` adds the phrase, and returns false if the store does not allow that now.
   const isCovered = await people.cover(root);
   return isCovered ? [] : ["the recovery phrase does not cover this store yet"];
 }
 
 /**
  * The member that has answered a recovery has chosen this node's role, and may have named too low a one. If the
- * recovery key has a higher role, it admits this node again with that.
+ * recovery key has a higher role, it admits this node again with that role.
  */
 async function takeRoleOfPhrase(
   root: Store,

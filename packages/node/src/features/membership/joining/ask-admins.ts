@@ -1,9 +1,12 @@
 /**
- * Sends a newcomer's request to join to the members that its token names, until one admits it.
+ * Sends a newcomer's request to join to its *contacts*, the members and keepers that its token names, until one admits
+ * it. A *newcomer* is a node that wants to join. A *keeper* is a server that stores and forwards a team's encrypted
+ * writes.
  *
  * It dials the inviter first, the other admins and keepers a little later, and last the other members, if the invite
- * lets them admit. The dials overlap, but only one member is asked at a time, so that only one admits. A recovery and a
- * passkey use this without an invite: the first member in their link then takes the place of the inviter.
+ * lets them admit. The dials overlap, but only one member is asked at a time, so that only one admits. A node that
+ * shows a recovery phrase or a passkey has no invite, but a *link*, which only names members. The first of them then
+ * takes the place of the inviter.
  *
  * The keys of the contacts all come from the same `Contacts` object, so they are compared by identity.
  */
@@ -37,8 +40,9 @@ export interface AskOptions {
   /** If this node is a member already, the invite stays unused. */
   readonly sparesInvite?: boolean | undefined;
   /**
-   * This node would enrol in an imported copy if the inviter is a keeper that has lost the store or a part of it. So the
-   * others are asked too in that case, because they may know of a removal.
+   * This node has imported a backup of the store, in which it can admit itself with its phrase. It would do so after
+   * the refusal of a keeper that has lost the store or a part of it. So that refusal is not final: the other contacts
+   * are asked too, because they may know that the person was removed.
    */
   readonly hasBackup?: boolean | undefined;
   /** The addresses of this node. */
@@ -47,6 +51,9 @@ export interface AskOptions {
   readonly credentials: Credentials;
 }
 
+/**
+ * What this node shows of its invite, phrase or passkey. `enrol` signs its own admission, if a member asks for that.
+ */
 export type Credentials = Pick<
   JoinRequestOptions,
   "proof" | "recoveryTag" | "phraseTag" | "passkeyClaim" | "heads" | "enrol"
@@ -69,9 +76,9 @@ type Failures = ReadonlyMap<PubKey, LatticeError>;
 
 /**
  * If nobody admits this node, and a member has named one of these problems, only that is reported. The earliest in this
- * list wins. The first two come from a member that knows about a readmission, the next three from a keeper that names
- * its own fault, and the last from a member that knows about a removal. All say more than the refusal of a member that
- * knows nothing.
+ * list wins. The first two come from a member that recognizes a returning person, the next three from a keeper that
+ * names its own fault, and the last from a member that knows about a removal. All say more than the refusal of a member
+ * that knows nothing.
  */
 const DECISIVE_PROBLEMS = [
   "phrase-needed",
@@ -116,6 +123,7 @@ export async function askAdmins(
         failures.set(peer, failure);
       }
     }
+    // A member's word that the person is out says more than the refusal of a keeper that has lost data.
     if (keeperRefusal !== undefined) throw [...failures.values()].find(namesFormerMember) ?? keeperRefusal;
     throw new LatticeError("unavailable", whyNobodyAdmits(contacts, failures));
   } finally {
@@ -167,7 +175,8 @@ function dialContacts(
   // The inviter has put in its own addresses, and the user has chosen its token, so "machine" lifts that limit.
   const { inviter, addresses } = contacts;
   dials.set(inviter, dial({ peer: inviter, addresses, nameScope: "machine" }));
-  // An inviter without an address is most likely a page, which only its keeper can stand in for. It gets no head start.
+  // An inviter without an address is most likely a web page. Nobody can dial that, so its keeper must answer instead.
+  // It gets no head start.
   const headStartMs = addresses.length > 0 ? INVITER_HEAD_START_MS : 0;
   dialLater(admins, headStartMs);
   dialLater(contacts.membersAdmit === true ? others : [], headStartMs + INVITER_HEAD_START_MS);
@@ -250,7 +259,8 @@ function nobodyAvailable(contacts: Contacts, failures: Failures): Reason {
     return reason`${title}${shortForm(peer)}: ${why}`;
   });
   const needed = hasInvite(contacts) ? titleOfAdmins(contacts) : "member or keeper in the link";
-  // An inviter that answers has the last word, so it is out of reach if another does not know its invite, or does not admit.
+  // A refusal by the inviter would have ended the join, so the inviter has not answered. The user must wait for the
+  // inviter if another contact does not know the invite, or if an admin or keeper has refused.
   const isInviteUnknown = tried.some((each) => codeIn(each)?.data["cause"] === "unknown-invite");
   const ofAdmins = [...failures].filter(([peer]) => isAdmin(contacts, peer)).map(([, each]) => each);
   const needsInviter = isInviteUnknown || (hasInvite(contacts) && ofAdmins.some(isAnswer));

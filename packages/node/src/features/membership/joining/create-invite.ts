@@ -2,7 +2,11 @@
  * Writes an invite to a root store, and makes the token that its user gives to a newcomer (weaver.md §7, people.md §3).
  *
  * An invite is a random secret, which only the token carries. It is the seed of a key, the *ticket*, which the inviter
- * admits. The newcomer signs its own admission with that key, and so can a whole group.
+ * admits. The *newcomer*, the node that joins, signs its own admission with that key. An invite with several `uses`
+ * lets a whole group do so.
+ *
+ * A *root* is a store without a parent, which holds the members of all stores below it. A *person* is the group of keys
+ * of one user.
  */
 import { LatticeError, type Clock, type Hash, type Random } from "@lattice/model";
 import { isForBrowsers, scopeOf, SCOPES } from "@lattice/net";
@@ -36,7 +40,7 @@ interface InvitePorts {
 }
 
 /** An invite that is checked, and has its secret. */
-interface Draft extends NewInvite {
+interface CheckedInvite extends NewInvite {
   readonly secret: Uint8Array;
   /** The id of the invite in the log. */
   readonly secretHash: Hash;
@@ -48,15 +52,17 @@ export async function createInvite(store: Store, invite: NewInvite, ports: Invit
   // Any member may add a device to its own person. `People.addDevice` has made the checks for such an invite.
   if (invite.isForDevice !== true) assertMayInvite(store, invite.role);
   assertUses(store, invite);
-  const draft = draftInvite(invite, ports);
+  const checked = checkInvite(invite, ports);
+  // A store of an earlier release takes no ticket until an admin's node has *migrated* it to today's rules.
   assertMigrated(store);
-  await ownActor(store).write([inviteStep(store, draft)]);
+  await ownActor(store).write([inviteStep(store, checked)]);
 
   const contacts = await ports.contacts();
-  const token = encodeToken(store, draft, { ...contacts, inviterName: givenName(store, ports) });
+  const token = encodeToken(store, checked, { ...contacts, inviterName: givenName(store, ports) });
 
-  // The token is decoded again, because it may have room for only some of the helpers.
-  const { secretHash, expiresMs } = draft;
+  // The token is decoded again, because it may have room for only some of the `helpers`, the other members that it
+  // names.
+  const { secretHash, expiresMs } = checked;
   const helpers = decodeInviteToken(token).helpers ?? [];
   const allAddresses = [contacts, ...helpers].flatMap(({ addresses }) => addresses);
   const scopes = allAddresses.map(scopeOf);
@@ -68,7 +74,7 @@ export async function createInvite(store: Store, invite: NewInvite, ports: Invit
   return { token, secretHash, expiresMs, isLocal: scope === "private", isForPages, scope, helpers };
 }
 
-function draftInvite(invite: NewInvite, { clock, random }: InvitePorts): Draft {
+function checkInvite(invite: NewInvite, { clock, random }: InvitePorts): CheckedInvite {
   const { expiresInMs, uses = 1 } = invite;
   // A lifetime of 0 asks for the default.
   const expiresMs = clock.now() + (expiresInMs || INVITE_DEFAULT_MS);
@@ -85,13 +91,14 @@ function draftInvite(invite: NewInvite, { clock, random }: InvitePorts): Draft {
 
 /** Anyone can read the name in a token. So it is never that of a device, which may be a host name that nobody chose. */
 function givenName({ system, author }: Store, { people }: InvitePorts): string {
-  // A store does not note the person's name if the first device has the same name.
+  // A store does not note the person's name if the first device has the same name. The name that this node has saved is
+  // used then.
   return system.isPersonNamed(author) ? system.personName(author) : people.name;
 }
 
 function encodeToken(
   store: Store,
-  { secret, role, expiresMs, uses, isForDevice }: Draft,
+  { secret, role, expiresMs, uses, isForDevice }: CheckedInvite,
   { inviterName, ...contacts }: Pick<InviteToken, "addresses" | "helpers"> & { inviterName: string },
 ): string {
   const { genesisHash, author, system } = store;
@@ -105,7 +112,7 @@ function encodeToken(
     isKey: true,
     uses,
     person,
-    // A person who adds a device knows both names, and the link of an account contains such a token.
+    // An invite for a device leaves the names out: its user knows both, and it may become the link of an account.
     ...(isForDevice !== true && { teamName: system.name(), inviterName }),
     isEncrypted: cipherOf(store) !== undefined,
     secret,
@@ -117,7 +124,8 @@ function encodeToken(
 function assertUses({ roster }: Store, { uses = 1, role }: NewInvite): void {
   if (!Number.isInteger(uses) || uses < 1 || uses > TICKET_USES_MAX)
     throw new LatticeError("invalid-argument", `an invite can admit 1 to ${TICKET_USES_MAX} people`);
-  // Every admin must outrank a ticket for a group, so that each can *close* it, that is, revoke its key.
+  // Every admin must be able to revoke a ticket for a group. An admin can revoke any reader or writer, but not an admin
+  // that is older than itself.
   if (uses > 1 && roster.gives(role, "admin"))
     throw new LatticeError("invalid-argument", "an invite for a group admits only readers or writers");
 }

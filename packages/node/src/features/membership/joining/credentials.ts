@@ -2,9 +2,13 @@
  * What a newcomer shows to a member when it asks to join: that it has an invite, or a recovery phrase
  * (people.md §3, §4).
  *
- * The newcomer *enrols*: it signs its own admission, with the key of its invite or with the
- * recovery key that its phrase opens. The member first sends an *offer*, which names the person, the role and the place
- * in the log. The member may lie, so each `enrol` here checks the offer. It returns undefined for a forged one.
+ * A *newcomer* is a node that is not a member yet. It *enrols*: it signs its own admission, with a key that the store
+ * knows already. For an invite, that key follows from the token's secret, and is called a *ticket*. For a phrase, it is
+ * a *recovery key*. The log holds that key's secret in a *box*, which is encrypted so that only the phrase opens it.
+ *
+ * A *person* is a group of keys that belong to one user. The member first sends an *offer*, which names the person, the
+ * role and the place in the log. The member may lie, so each `enrol` here checks the offer. It returns undefined for a
+ * forged one.
  */
 import type { Offered } from "@lattice/kernel";
 import { advice, coded, equalBytes, LatticeError, reason, type Hash, type PubKey } from "@lattice/model";
@@ -35,7 +39,7 @@ export const LACKS_HEADS = coded(
   reason`it lacks changes of the members that the link knows, perhaps a removal: use a member that has them, or ${advice("force", "force it")} to accept its older state`,
 );
 
-/** With the secret, a member could admit anybody. So it is shown only a proof, which is valid for this newcomer alone. */
+/** With the secret, a member could admit anybody. So the member sees only a proof, valid for this newcomer alone. */
 export function inviteCredentials(token: InviteToken, newcomer: Newcomer): Credentials {
   const { secret, genesisHash } = token;
   const { signer, phraseKey } = newcomer;
@@ -43,8 +47,8 @@ export function inviteCredentials(token: InviteToken, newcomer: Newcomer): Crede
   return {
     proof: { secretHash: inviteId(token), proof },
     enrol: async (offer) => enrolWithInvite(token, offer, newcomer),
-    // The *tag* is a hash of the public key of the newcomer's phrase. By it, the member recognizes a former member on a
-    // new device.
+    // The *tag* is a hash of the public key of the newcomer's phrase. By the tag, the member recognizes a person who
+    // has left or was removed, and now asks from a new device.
     phraseTag: phraseKey && boxTag(phraseKey, genesisHash),
   };
 }
@@ -62,8 +66,11 @@ function enrolWithInvite(token: InviteToken, offer: Offer, newcomer: Newcomer): 
 }
 
 /**
- * The member finds the recovery key by the tag of the phrase, and offers its sealed seed. It never sees the phrase.
- * Throws `invalid-argument` if the phrase is mistyped.
+ * The member finds the recovery key by the tag of the phrase, and offers that key's box as `sealed`. The member never
+ * sees the phrase. Throws `invalid-argument` if the phrase is mistyped.
+ *
+ * An invite's token states the role, but a phrase does not, so the offered role cannot be checked here. If it is too
+ * low, `arriveAsPerson` raises it after the first sync.
  */
 export function phraseCredentials(
   { phrase, heads }: Recovering,
@@ -80,8 +87,8 @@ export function phraseCredentials(
       const recovery = openBox(keys, offer.sealed, genesisHash);
       const isGenuine =
         recovery && hasConsented(recovery.publicKey, { ...offer, genesisHash, kind: KeyKind.RECOVERY });
-      // `lacksHeads` is only the member's word. So the admission also cites the `heads`, and then counts only in a log
-      // that has them.
+      // `lacksHeads` is only the member's word. So the admission also names the `heads` as its parents, and then counts
+      // only in a log that has them.
       return isGenuine ? enrolByRecoveryKey(recovery, { ...offer, heads }, newcomer) : undefined;
     },
   };

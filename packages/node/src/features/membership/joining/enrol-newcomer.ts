@@ -1,6 +1,7 @@
 /**
- * The member's side of an *enrolment* (people.md §3, §4). A newcomer signs its own admission,
- * with the key of its invite or with a recovery key. That takes two requests:
+ * The member's side of an *enrolment* (people.md §3, §4). A node that wants to join, the *newcomer*, signs its own
+ * admission. It signs with the key of its invite, a *ticket*, or with the *recovery key* that its phrase opens. The
+ * signed writes are called *intentions*. That takes two requests:
  *
  * 1. The first has no enrolment. The member answers with an *offer*: the person, the role, and where in the log the
  *    enrolment goes.
@@ -26,16 +27,16 @@ export async function enrolNewcomer(
   consent: weaver.Consent,
 ): Promise<sync.Enrol | undefined> {
   const { store, request, clock, peer, assertMayEnrol } = attempt;
-  // The offer dates the enrolment by this node's clock, and nobody can redate it later. So this refuses if that clock
-  // is far ahead.
+  // The offer dates the enrolment by this node's clock, and nobody can correct that date later. So this refuses if that
+  // clock is far ahead.
   assertMayDateChain(store);
   const intentions = request.enrolment?.intentions;
   if (intentions === undefined) return offerOf(attempt, key, consent);
 
   if (!isWholeEnrolment(store, intentions, { key, person: consent.person, peer, nowMs: clock.now() }))
     throw refusal("enrolment");
-  // Only a keeper has this check, for its quota and rate limits. It also counts the enrolment, so an invalid one does
-  // not get here.
+  // Only a *keeper*, a server that stores a team's encrypted writes, has this check of its quota and rate limits. The
+  // check also counts the enrolment against those limits, so it comes after the check of validity.
   assertMayEnrol?.(store, key);
   await ingestChain(store, intentions);
   return undefined;
@@ -52,7 +53,8 @@ function offerOf({ store, request, clock }: JoinAttempt, key: PubKey, consent: w
     consent: consent.signature,
     role: system.roleNow(key),
     end: chainEndOf(store, key, clock.now()),
-    // The caller fills these two in for a recovery: the sealed seed of the recovery key, and the revocations to lift.
+    // The caller fills these two in for a recovery: the encrypted secret of the recovery key, and the earlier removals
+    // of the newcomer that its admission undoes.
     sealed: NOTHING,
     after: NOTHING,
     ...(isTicket && { isTicket }),
@@ -61,8 +63,8 @@ function offerOf({ store, request, clock }: JoinAttempt, key: PubKey, consent: w
 }
 
 /**
- * The latest changes of the members that the link of a recovery knows. The request has their ids in one string of
- * bytes. It is untrusted, so a partial id, and any beyond the limit of a link, are ignored.
+ * The *heads* are the latest admissions and removals that the maker of the newcomer's link knew. The request has their
+ * ids in one string of bytes. It is untrusted, so a partial id, and any beyond the limit of a link, are ignored.
  */
 function headsIn({ heads = NOTHING }: sync.JoinRequest): IntentionId[] {
   const length = Math.min(Math.floor(heads.length / ID_BYTES), LINK_HEADS_MAX);

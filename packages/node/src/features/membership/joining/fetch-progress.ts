@@ -2,8 +2,9 @@
  * Estimates how far this node has come with fetching stores, so that an app can show progress during a join or a
  * recovery.
  *
- * A pruned store arrives in two steps: the parts of its snapshot, then the writes that follow it. Other stores have
- * only the second step. The totals are claims of peers, so they are only for display.
+ * A *pruned* store has replaced its old writes with a *snapshot* of the state, which *covers* them. It arrives in two
+ * steps: the parts of its snapshot, then the writes that follow it. Other stores have only the second step. The totals
+ * are claims of peers, so they are only for display.
  */
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
@@ -26,7 +27,8 @@ export class FetchProgress {
   }
 
   /**
-   * Covers a store and those below it. Default: all stores. While any snapshot is arriving, only that step is reported.
+   * Adds up a store and those below it. Default: all stores. While any snapshot is arriving, only that step is
+   * reported.
    */
   of(top?: Entry): Fetched {
     const { catalog, connector, pruning } = this.#ports;

@@ -1,7 +1,7 @@
 /**
- * Finds a member that knows this node, among those that a link names. A *link* has the genesis of a store and the
- * addresses of some members, and grants nothing. A node follows one after it has lost its disk, or after another device
- * of its person has admitted it.
+ * Finds a member that knows this node, among those that a link names. A *link* has the first write of a store, which
+ * identifies it, and the addresses of some members, and grants nothing. A node follows one after it has lost its disk,
+ * or after another device of its person has admitted it.
  *
  * All members are asked at once. The question is the first frame of a sync session, which a member accepts only from
  * another member. So the node needs no copy of the store yet, and leaves none behind if nobody knows it.
@@ -33,7 +33,7 @@ export interface FollowOptions {
   readonly dialler: Dialler;
   readonly clock: Clock;
   readonly signal: AbortSignal | undefined;
-  /** Another device is about to admit this node, so a refusal may not last. */
+  /** Another device of this node's person has just admitted it, or is about to. So a refusal may not last. */
   readonly isNew?: boolean | undefined;
 }
 
@@ -95,7 +95,8 @@ export async function followLink(
 /** The members that a link names, except this node. Throws `failed-precondition` if there is none. */
 export function otherMembers(link: Pick<StoreLink, "members">, self: PubKey): [Named, ...Named[]] {
   // By default, a host name must not lead to this machine, or a member could make this node probe it. The first member
-  // has made the link and put in its own addresses, so "machine" lifts that limit. The others' are only passed on.
+  // has made the link and put in its own addresses, so "machine" lifts that limit. It has only passed on the addresses
+  // of the others, so the limit stays for those.
   const [first, ...others] = link.members
     .map((member, at): Named => (at === 0 ? { ...member, nameScope: "machine" } : member))
     .filter(({ peer }) => !equalBytes(peer, self));

@@ -5,9 +5,14 @@
  * - If the store has never seen the peer, the peer *enrols*: it signs its own admission with the invite's key.
  * - Otherwise an admin writes the admission, which promotes a present member, or readmits a former one.
  *
- * A former key has *gone alone* if it has left or was removed without its person, like a stolen or sold
- * device. It may not ask back as that person, unless it was their last device, and has stepped down. No former device
- * may ask while its person has a device in the store.
+ * A *person* is the group of keys of one user: their devices, and the *recovery keys* that their phrases open. A
+ * *grant* is an op that gives a key a role. A key loses its role when another key *revokes* it, or when it *steps down*
+ * by an op of its own. A new grant can *lift* either, so that it does not apply to that grant.
+ *
+ * If the invite cannot readmit a former member, that member may *ask back*: the admins are told, and one must decide. A
+ * former key has *gone alone* if it has left or was removed without its person, like a stolen or sold device. Such a
+ * key may not ask back as that person, unless it was their last device, and has stepped down. No former device may ask
+ * while its person has a device in the store.
  */
 import { blockReason } from "@lattice/kernel/internal";
 import { assert, compareBytes, equalBytes, LatticeError, type PubKey } from "@lattice/model";
@@ -35,8 +40,9 @@ import { refusal } from "./refusals.ts";
 const NOTHING = new Uint8Array(0);
 
 /**
- * Resolves with an offer if the peer must enrol first, and with undefined if this node has done what it can. The caller
- * then checks whether the peer is a member. Throws the refusal that the peer is told.
+ * Resolves with an *offer*, the person and role to sign for, if the peer must enrol first, and with undefined if this
+ * node has done what it can. The caller then checks whether the peer is a member. Throws the refusal that the peer is
+ * told.
  */
 export async function grantByInvite(
   attempt: JoinAttempt,
@@ -47,11 +53,11 @@ export async function grantByInvite(
   const inviteKey = invite.key as PubKey;
   assertIsInside(attempt, invite);
   assertSupported(attempt, system.levelNow());
-  // The store may be archived. This is not `gate.assert`, because the peer is told the text only of a refusal such as
-  // `permission-denied`.
+  // The `gate` says whether the store may be used now; it may be archived. `gate.assert` would throw an error whose
+  // text the peer is not told. The peer does get the text of `permission-denied`.
   const block = gate.check("use");
   if (block !== undefined) throw new LatticeError("permission-denied", blockReason(block));
-  if (!shouldUse(attempt, invite)) return undefined;
+  if (!needsInvite(attempt, invite)) return undefined;
 
   const isStranger = system.admissionOf(peer) === undefined;
   const addsDevice = isForDevice(system, invite);
@@ -63,8 +69,8 @@ export async function grantByInvite(
     return undefined;
   }
 
-  // From here on, this node writes with its own key. After the restore of a backup, that could fork its chain. Only
-  // that block is checked here, because the write itself checks the others.
+  // From here on, this node writes with its own key. After the restore of a backup, it may lack some of its own writes,
+  // and a new one would conflict with those. The write itself checks all other reasons not to write.
   if (gate.find("restored")) gate.assert("automatic-write");
   const name = request.nodeName.slice(0, NODE_NAME_CHARS_MAX);
   if (roster.canGrant(store.author, invite.role)) {
@@ -79,9 +85,9 @@ export async function grantByInvite(
 }
 
 /**
- * An admission would reach no member if this node is leaving or removed, which its own log may not show. Its own
- * invites end with it. For another one, `unavailable` sends the peer on to the next member. That is also the answer
- * while writes only pause for a sign-out, which may yet be refused.
+ * An admission would reach no member if this node is leaving or removed, which its own log may not show. The invites
+ * that this node has made end with its membership. For the invite of another member, `unavailable` sends the peer on to
+ * the next member. That is also the answer while this node only prepares a sign-out, which may still fail.
  */
 function assertIsInside({ store, isOut }: JoinAttempt, { inviter }: InviteState): void {
   const isGone = isOut?.(store) === true;
@@ -91,7 +97,7 @@ function assertIsInside({ store, isOut }: JoinAttempt, { inviter }: InviteState)
 }
 
 /** Returns false if the peer needs nothing from the invite, and throws if it may not use it. */
-function shouldUse(attempt: JoinAttempt, invite: InviteState): boolean {
+function needsInvite(attempt: JoinAttempt, invite: InviteState): boolean {
   const { store, request, peer, clock } = attempt;
   const { system, roster } = store;
   const condition = conditionOf(invite, clock.now());
@@ -101,8 +107,9 @@ function shouldUse(attempt: JoinAttempt, invite: InviteState): boolean {
   // A join that broke off is repeated with the invite that it has used.
   const hasUsedIt = [invite.usedBy, ...invite.users].some((user) => equalBytes(user, peer));
   if (!hasUsedIt) assertOpen(condition, invite.uses);
-  // A former member needs an invite that is unused, and newer than its departure. For a person who has left by their
-  // own will, or their last device, the admins are asked instead.
+  // A former member needs an invite that is unused, and newer than its departure. Without one, a removed member is
+  // refused. The admins are asked instead if the person has left by their own will, or if the peer was their last
+  // device and has stepped down.
   if (system.isFormerMember(peer) && (hasUsedIt || isRevokedSince(system, invite, peer))) {
     const isOwnWill = hasLeft(system, peer) || (hasGoneAlone(system, peer) && mayAskBack(system, peer));
     throw isOwnWill ? askForReadmission(attempt, peer) : refusal("stale");
@@ -114,8 +121,8 @@ function shouldUse(attempt: JoinAttempt, invite: InviteState): boolean {
   const isForGroup = (invite.uses ?? 1) > 1;
   if (roster.can(peer, "read") && (request.sparesInvite === true || isForGroup)) return false;
 
-  // Many people have seen an invite for a group. So it readmits only a person who has left, and only on the device that
-  // did that.
+  // Many people have seen an invite for a group. So it readmits only a person who has left, and only on the device with
+  // which they left. Any other device of theirs may be stolen.
   if (isForGroup && system.admissionOf(peer) !== undefined && !hasLeftOn(system, peer))
     throw mayAskBack(system, peer) ? askForReadmission(attempt, peer) : refusal("loneDevice");
   return true;
@@ -159,8 +166,8 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
 
   const steps = keys.flatMap((key) => {
     const isRevoked = isRevokedSince(system, invite, key);
-    // The peer always gets a grant, whose `secretHash` marks the invite as used. If its role was lowered after the
-    // invite was made, that revocation applies to the new grant too.
+    // The peer always gets a grant, whose `secretHash` marks the invite as used. If the peer's role was lowered after
+    // the invite was made, the new grant does not lift that. Otherwise an old token could undo it.
     if (equalBytes(key, peer))
       return grantStep(system, key, { role, secretHash, name, isAlone, liftsNothing: isRevoked });
     // A key is *unconfirmed* if it has joined its person with an invite, and no key of that person has vouched for it
@@ -172,9 +179,14 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
 }
 
 /**
- * Whether a former member comes back as a person of its own. Anybody can copy a phrase's tag, so an invite brings back
- * only a person who is wholly out, and only with the tag of the one phrase among `returningKeys`. Another phrase may have
- * leaked, and brought the devices of a thief. Throws if an admin must decide, as after a move to another account.
+ * Whether a former member comes back as a person of its own. `returningKeys` are the keys that would come back with it.
+ *
+ * Anybody can copy a `phraseTag`. So an invite brings back only a person who has no key with a role left. If recovery
+ * keys would return, the request must show the tag of each. A phrase that is not shown may have leaked, and brought in
+ * a thief's devices.
+ *
+ * Throws if the request shows one of the person's phrases, but fails those checks. An admin must then decide, as for a
+ * user who had two phrases after a move to another account.
  */
 function returnsAlone(attempt: JoinAttempt, returningKeys: readonly PubKey[]): boolean {
   const { store, peer, request } = attempt;

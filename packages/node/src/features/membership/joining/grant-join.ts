@@ -1,11 +1,13 @@
 /**
- * Decides one request to join a store, on the member or keeper that a newcomer has reached (weaver.md §7,
- * people.md §3, §4).
+ * Decides one request to join a store, on the member or keeper that a newcomer has reached (weaver.md §7, people.md §3,
+ * §4). The *newcomer*, or `peer`, is the node that asks. A *keeper* is a server that stores and forwards a team's
+ * encrypted writes.
  *
- * A request shows one of three things: an invite, the *tag* of a recovery phrase, or the claim of a passkey. A tag is a
- * hash that finds the phrase's recovery key in the log. A passkey admits nobody: it only gets its *box*, which holds a
- * sealed copy of a phrase. The newcomer then *enrols*: it gets an offer, and repeats its
- * request with an admission that it has signed.
+ * A request shows one of three things: an invite, the *tag* of a recovery phrase, or the *claim* of a passkey. A tag is
+ * a hash that finds the phrase's *recovery key*, the key that admits devices to the phrase's person. A claim is a hash
+ * of the passkey's secret. A passkey admits nobody: it only gets its *box*, which holds an encrypted copy of a phrase.
+ * With the other two, a newcomer *enrols*: it gets an offer, and repeats its request with an admission that it has
+ * signed.
  */
 import { STORE_LEVEL, type Store } from "@lattice/kernel";
 import { equalBytes, LatticeError, sha256, type PubKey } from "@lattice/model";
@@ -45,8 +47,8 @@ export async function grantJoin(
   if (passkeyBox) return { genesis: genesisOf(store), peers: [], passkeyBox };
 
   const attempt = { ...ports, store, request };
-  // This is read before the admission changes it. A node that was a member must wait for its earlier writes before it
-  // writes.
+  // This is read before the admission changes it. A node that was a member must fetch its earlier writes before it
+  // writes, or its new ones would conflict with them.
   const wasMember = store.system.admissionOf(peer) !== undefined;
   const offer = await admitOrOffer(attempt);
   const genesis = genesisOf(store);
@@ -78,12 +80,16 @@ function admitOrOffer(attempt: JoinAttempt): Promise<sync.Enrol | undefined> {
   return grantByPhrase(attempt, recovery);
 }
 
-/** Release 0.6 still shows invites that are not tickets. They admit nobody, so their proofs need no check. */
+/**
+ * Refuses an invite of an earlier release, which a newcomer of release 0.6 still shows. Only today's invites, the
+ * *tickets*, admit anybody, so the proof of an old one needs no check.
+ */
 function assertNoOldInvite({ store: { system }, request: { proof, secret }, peer }: JoinAttempt): void {
   const id = proof?.secretHash ?? sha256(secret);
   const invite = system.invites().find(({ secretHash }) => equalBytes(secretHash, id));
   if (invite === undefined || (invite.key && system.isTicket(invite.key as PubKey))) return;
   const isRemoved = system.isFormerMember(peer) && !hasLeft(system, peer);
+  // "stale" tells the invite's own user that it was removed. Anybody else hears that the invite is withdrawn.
   throw refusal(isRemoved && equalBytes(invite.usedBy, peer) ? "stale" : "withdrawn");
 }
 
@@ -104,8 +110,9 @@ async function grantByPhrase(attempt: JoinAttempt, recovery: Recovery): Promise<
   const { system } = store;
   const { key, consent, sealed } = recovery;
   assertMayServeRecovery(attempt, key);
-  // A thief may have archived the store, or raised its level beyond any software. Neither may keep the owner out. So,
-  // unlike an invite, this works in an archived store, and asks for no higher level than this node's software has.
+  // A thief may have archived the store, or raised its *level*, the version of its protocol, beyond any software.
+  // Neither may keep the owner out. So, unlike an invite, this works in an archived store, and asks for no higher level
+  // than this node's software has.
   assertSupported(attempt, Math.min(system.levelNow(), STORE_LEVEL));
 
   // A peer that the key may not admit is one that the store knows. If it is a device of this person already, as when a
@@ -116,8 +123,8 @@ async function grantByPhrase(attempt: JoinAttempt, recovery: Recovery): Promise<
   }
 
   const offer = await enrolNewcomer(attempt, key, consent);
-  // The phrase opens `sealed`, which is the seed of the recovery key. `after` names the revocations that the admission
-  // lifts.
+  // The phrase opens `sealed`, which is the encrypted secret of the recovery key. `after` names the earlier removals of
+  // the peer, which the admission undoes.
   return offer && { ...offer, sealed, after: system.revocationsOf(peer) ?? NOTHING };
 }
 
@@ -128,8 +135,9 @@ function assertMayServeRecovery({ store, isShutOutByOthers }: JoinAttempt, recov
   if (gate.find("leaving"))
     throw new LatticeError("unavailable", "this node has left the store, or is about to");
 
-  // A removed node lacks its revocation, which may have ended the phrase too. The peer that refuses it knows, and can
-  // serve the recovery. Without such a peer, this node answers, because a thief may have removed it.
+  // Say Ann removes Ben with all his keys. His laptop never gets that op, so its copy still accepts his phrase. It only
+  // sees that Ann or a keeper refuses it, and leaves the recovery to them. The laptop still answers if no other person
+  // could have removed the phrase, or if only Ben's own devices refuse it. A thief may have removed the laptop then.
   const mayRemovePhrase = (key: PubKey): boolean =>
     !isSamePerson(system, key, recoveryKey) && roster.mayRevoke(key, recoveryKey);
   if (isShutOutByOthers?.(store) === true && system.memberKeys().some(mayRemovePhrase))
@@ -138,7 +146,8 @@ function assertMayServeRecovery({ store, isShutOutByOthers }: JoinAttempt, recov
 
 /**
  * A recovery key admits any unknown device. It admits a former one only if the recovery key is an admin, or if the
- * device has no revocation, because only admins lift those. A device can be out without one, if its admission was cut.
+ * device has no revocation, because only admins undo those. A device can be out without a revocation, if the key that
+ * admitted it was removed as of an earlier time.
  */
 function mayAdmit({ store: { system, roster }, peer }: JoinAttempt, recoveryKey: PubKey): boolean {
   if (!system.isFormerMember(peer)) return system.admissionOf(peer) === undefined;

@@ -3,10 +3,11 @@
  * invite has admitted more people than it should. A node that has just joined hears if its invite has admitted nobody,
  * because it was a member before.
  *
- * A *ticket* is an invite from level 4 on. Its row has `uses`, the number of people that it may admit, and lists its
- * `users`. Any other invite admits one, which its row names as `usedBy`.
+ * The *root* is the store that holds the members. A new invite is a *ticket*: a key that admits others. Its row, an
+ * `InviteState`, has `uses`, the number of people that it may admit, and lists its `users`. A store of an earlier
+ * release may have other invites, whose row names one user as `usedBy`.
  */
-import { bytesKey, compareBytes, equalBytes, type PubKey, type Hash } from "@lattice/model";
+import { bytesKey, compareBytes, equalBytes, type PubKey } from "@lattice/model";
 import type { Store } from "@lattice/kernel";
 import { shortForm } from "@lattice/model/internal/short-form";
 import {
@@ -20,7 +21,6 @@ import {
 } from "@lattice/systemstore";
 import { readmissionOf } from "../people/readmissions.ts";
 import { oneOf } from "../people/role-words.ts";
-import { assertNoAccountLink } from "./account-link.ts";
 
 export interface SecondUse {
   readonly member: PubKey;
@@ -37,8 +37,8 @@ export function secondUses({ system }: Store): SecondUse[] {
 }
 
 /**
- * Covers the invites that are not tickets. Their row names only the first user, so this looks at the admission of each
- * other member.
+ * Finds the second uses of the invites that are not tickets. Their row names only the first user, so this looks at the
+ * admission of each other member.
  */
 function ofSingleInvites(system: SystemState, invites: readonly InviteState[]): SecondUse[] {
   const firstUsers = new Set(invites.map(({ usedBy }) => bytesKey(usedBy)));
@@ -98,9 +98,9 @@ export function knowsInvite({ system }: Store, inviteText: string): boolean {
 }
 
 /**
- * Whether the member's person was readmitted after the invite was made, by the ids of the two ops, which sort by time.
- * A device that has recovered since then has no readmission of its own, so this looks at the person's recovery key if
- * there is one.
+ * Whether an admin has let the member's person back in after the invite was made, by the ids of the two ops, which sort
+ * by time. The person may since have added this device with their recovery phrase, and it then has no readmission of
+ * its own. So this looks at the phrase's key, the *recovery key*, if there is one.
  */
 function isReadmittedSince(
   system: SystemState,
@@ -121,6 +121,8 @@ function firstInviteOf(system: SystemState, member: PubKey): Uint8Array | undefi
   const ticket = admitter && ticketBehind(system, { member, admitter });
   if (ticket) return keyInviteId(ticket);
 
+  // With any other invite, the op that admits the member names the invite. In earlier releases, a writer could do that
+  // with a `redeem`.
   const op = admission?.op?.op;
   if (op?.oneofKind === "admit") return op.admit.secretHash;
   return op?.oneofKind === "redeem" ? op.redeem.secretHash : undefined;
@@ -132,17 +134,11 @@ function ticketBehind(
   { member, admitter }: { member: PubKey; admitter: PubKey },
 ): Uint8Array | undefined {
   if (system.isTicket(admitter)) return admitter;
-  // The second check is only defensive: the member is a device, so it is not a recovery key.
-  if (system.kindOf(admitter) !== KeyKind.RECOVERY || equalBytes(admitter, member)) return undefined;
+  if (system.kindOf(admitter) !== KeyKind.RECOVERY) return undefined;
 
   // A recovery key also admits later devices, without any invite. The ticket's `users` has only the first one.
+  // `terms[0].by` is the key that gave the recovery key its first role.
   const ticket = system.standingOf(admitter)!.terms[0]?.by;
   const users = ticket && system.invite(keyInviteId(ticket))?.users;
   return users?.some((user) => equalBytes(user, member)) ? ticket : undefined;
-}
-
-/** The store that an invite or a link is for. Throws if the text is neither, or is the link of an account. */
-export function genesisOfInvite(text: string): Hash {
-  assertNoAccountLink(text);
-  return (decodeStoreLink(text) ?? decodeInviteToken(text)).genesisHash;
 }

@@ -1,6 +1,9 @@
 /**
  * One request to join, as the member or keeper that answers it sees it, and the checks that apply both to an invite and
  * to a recovery phrase. Each check throws the refusal that the newcomer is told.
+ *
+ * The *newcomer* is the node that asks. A *keeper* is a server that stores and forwards a team's encrypted writes. A
+ * *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -23,6 +26,7 @@ export interface GrantPorts {
   /** The newcomer. The channel has authenticated it. */
   readonly peer: PubKey;
   readonly clock: Clock;
+  /** Blocks a peer that has shown too many wrong invites or phrases. */
   readonly limiter: InviteRateLimiter;
   /** The addresses of the members, which an admitted newcomer gets. */
   readonly peers: () => sync.PeerAddresses[];
@@ -35,7 +39,7 @@ export interface GrantPorts {
   readonly isOut?: ((root: Store) => boolean) | undefined;
   /** Whether a keeper or another person refuses this node as removed, and was reachable at the last attempt. */
   readonly isShutOutByOthers?: ((root: Store) => boolean) | undefined;
-  /** A keeper throws here if it takes no further enrolment that this invite or recovery key has signed. */
+  /** A keeper throws here if its limits allow this `key`, an invite or a recovery key, to admit nobody else. */
   readonly assertMayEnrol?: ((root: Store, key: PubKey) => void) | undefined;
 }
 
@@ -46,8 +50,8 @@ export interface JoinAttempt extends GrantPorts {
 }
 
 /**
- * Refuses a newcomer whose software is below this level of the protocol, or whose clock is far behind. Callers check
- * that before they write. So the invite stays unused, and the newcomer can try again when it has fixed the problem.
+ * Refuses a newcomer whose software is below the store's protocol version, `level`, or whose clock is far behind. Callers
+ * check that before they write. So the invite stays unused, and the newcomer can try again when it has fixed the problem.
  */
 export function assertSupported({ store, request }: JoinAttempt, level: number): void {
   if (request.level < level) throw refusal("level");
@@ -58,8 +62,8 @@ export function assertSupported({ store, request }: JoinAttempt, level: number):
 /**
  * Refuses a newcomer if the store was created more than a day, `WAIT_MS_MAX`, ahead of the newcomer's clock. A node
  * holds back writes from the future, so the store would stay empty there until that time. If the newcomer's clock is
- * behind, correcting it helps. If the creator's clock was ahead, only a copy of the store helps, because that has a new
- * genesis.
+ * behind, correcting it helps. If the creator's clock was ahead, only a copy of the store helps, because a copy has a
+ * new *genesis*, the first write.
  */
 function assertBegun(store: Store, newcomerMs: number): void {
   const aheadMs = hlcToMs(store.history.genesis.intention.timestamp) - newcomerMs;

@@ -4,6 +4,10 @@
  *
  * A token is an *invite*, whose secret admits a newcomer, or a *link*, which only says how to reach the members of a
  * store. A *recovery* makes this node a device of a person who is a member already, with that person's recovery phrase.
+ *
+ * A *newcomer* is a node that asks to be admitted. If the store has never seen it, it *enrols*: it signs its own
+ * admission with the key of its invite. An admin *readmits* a person who has left or was removed, by giving their keys
+ * a role again. A *keeper* is a server that stores and forwards a team's encrypted writes.
  */
 import {
   advice,
@@ -32,18 +36,23 @@ export interface JoinChoices {
   /** With a link: a recovery phrase, which makes this node a device of its person. */
   readonly phrase?: string | undefined;
   /**
-   * With an invite: the phrase of this node's person. If the store has readmitted that person, the join becomes a
-   * recovery.
+   * With an invite: the phrase of this node's person. Say Ben has left, Ann has readmitted him, and he shows an invite
+   * on a new laptop. The member refuses, because the invite would make him a second person. The join then repeats as a
+   * recovery with this phrase.
    */
   readonly ownPhrase?: string | undefined;
-  /** With a phrase: accepts a member that lacks changes which the link knows. */
+  /** With a phrase: accepts a member whose copy lacks the link's `heads`, although it may then hide a removal. */
   readonly force?: boolean | undefined;
   /**
-   * With a link, true says that another device has admitted this node, so it has no earlier writes to wait for.
-   * With an invite, false says that this node was a member before.
+   * Whether this node is new to the store, if the caller knows that. The default depends on the token.
+   *
+   * With a link, the default is false: the node is taken for a member that has lost its copy. It must fetch its earlier
+   * writes before it writes again. An account passes true for a store that this node has never had.
+   *
+   * With an invite, the default is true. An account passes false when it repeats an invite for a former member.
    */
   readonly isNew?: boolean | undefined;
-  /** With a phrase: removes no device to make room. An account does that in all its teams together. */
+  /** With a phrase: turns `makesRoom` off. An account removes unused devices itself, in all its teams together. */
   readonly sparesDevices?: boolean | undefined;
   /**
    * Is called if the keeper says that it may have lost writes. The last `JoinStep` has that warning too, but an account
@@ -57,26 +66,31 @@ export type Link = StoreLink & { readonly genesisHash: Hash };
 export type JoinMethod =
   | ({ readonly kind: "invite" } & Invited)
   /**
-   * A member finds its store again. `isNew` says that another device has only just admitted this node, or is about to.
+   * A member finds its store again. With `isNew`, this node has never written there: another device of its person has
+   * only just admitted it, or is about to.
    */
   | { readonly kind: "link"; readonly token: Link; readonly isNew: boolean }
   | ({ readonly kind: "recovery"; readonly token: Link } & Recovering)
   /**
-   * The second attempt after an `invite`, if the store has readmitted this node's person. The invite only names whom to
-   * ask.
+   * The second attempt after an `invite`, if the store has readmitted this node's person. The phrase admits this node,
+   * and the invite only names the members to ask.
    */
   | ({ readonly kind: "recovery-by-invite" } & Invited & Recovering);
 
 interface Invited {
   readonly token: InviteToken;
-  /** False if this node was a member before. It must then not enrol, that is, sign its own admission as a new key. */
+  /**
+   * False if this node was a member before. A member with an old copy may never have heard of it, and would ask it to
+   * enrol. That would make its user a second person, who could not edit the rows of the first.
+   */
   readonly mayEnrol: boolean;
 }
 
 export interface Recovering {
   readonly phrase: string;
   /**
-   * The latest changes of the members that the link knows. A copy without them may hide a removal, so it is refused.
+   * The ids of the latest admissions and removals that the link's maker knew. A copy without them may hide a removal,
+   * so it is refused.
    */
   readonly heads: readonly IntentionId[];
   /** Whether to remove unused devices afterwards, if the person has nearly as many as it may have. */
@@ -104,6 +118,12 @@ export function readToken(text: string, { phrase }: JoinChoices, ports: TokenPor
     throw new LatticeError("invalid-argument", coded("link-needed", {}, said));
   }
   return token;
+}
+
+/** The store that an invite or a link is for. Throws if the text is neither, or is the link of an account. */
+export function genesisOfInvite(text: string): Hash {
+  assertNoAccountLink(text);
+  return (decodeStoreLink(text) ?? decodeInviteToken(text)).genesisHash;
 }
 
 export function methodOf(
@@ -140,13 +160,19 @@ function assertNotExpired({ expiresMs }: InviteToken, { clock }: TokenPorts): vo
   }
 }
 
-/** Only a ticket has a number of uses. */
+/**
+ * Refuses an invite of an earlier release, which members no longer accept. Today's invites are called *tickets*, and
+ * only their tokens have `uses`. The rest of this only chooses the error.
+ */
 function assertTicket({ uses, genesisHash }: InviteToken, { self, catalog }: TokenPorts): void {
   if (uses !== undefined) return;
   const text = reason`the invite is from an earlier Lattice: ${advice("ask-invite", "ask for a new one", "for a new one")} from an updated device`;
-  // An app that opens its store with a saved invite must learn of its removal, as it does from a member with a ticket.
+  // An app may join with a saved invite at each start. If this node was removed, the app must hear `removed`, as it
+  // would from a member. `row` is what this node has saved about the store. Its `removal` is set while a member refuses
+  // this node as removed.
   const { store, row } = catalog.byGenesis(genesisHash) ?? {};
   const isOut = row?.removal !== undefined || store?.system.isFormerMember(self) === true;
+  // `leaving` is set if this node is leaving or has left by its own will, which is not a removal.
   if (isOut && row?.leaving === undefined)
     throw new LatticeError("permission-denied", coded("removed", {}, text));
   throw new LatticeError("invite-invalid", coded("invite-invalid", { cause: "withdrawn" }, text));
@@ -157,7 +183,7 @@ function assertNotOwnInvite({ inviter, genesisHash }: InviteToken, { self, catal
   if (!equalBytes(inviter, self)) return;
 
   const { store, row } = catalog.byGenesis(genesisHash) ?? {};
-  // A removed node may never get its revocation. `removal` then has the refusal that a member has sent instead.
+  // Members stop syncing with a removed node, so its own log may never show the removal. Only `removal` does.
   const isStillMember = store?.system.isMember(self) === true && row?.removal === undefined;
   if (isStillMember) {
     const text = "this node created the invite itself: join from another node";

@@ -1,13 +1,15 @@
 /**
  * Joins a store, on the side of the joining node (weaver.md §7). `Node.join` and accounts call it with an invite, with
  * a link that leads a member back to its store, or with a link and a recovery phrase. The *contact* is the member or
- * keeper that accepts this node.
+ * keeper that accepts this node. A *keeper* is a server that stores and forwards a team's encrypted writes. A join with
+ * a phrase is a *recovery*: the phrase opens a key in the store, which admits this node as a device of the phrase's
+ * person.
  *
  *   asking → accepted → syncing → synced → (returning) → arriving → done
  *      └---→ alone ------------------------------------------┘
  *
  * Each state has one function, which returns the next state or throws. No state is saved: the store begins with its
- * genesis alone, and an ordinary session brings the rest. So a join that broke off can be repeated.
+ * first write alone, the *genesis*, and an ordinary session brings the rest. So a join that broke off can be repeated.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -67,7 +69,7 @@ import { checkName, type NodeName } from "../../../stores/node-name.ts";
 
 export type { JoinChoices };
 
-/** A stage of joining a store, with the number of intentions received so far. */
+/** A stage of joining a store, with the number of *intentions*, the signed writes, received so far. */
 export interface JoinStep {
   readonly stage: "connecting" | "admitted" | "syncing" | "done";
   readonly entry?: Entry;
@@ -146,8 +148,8 @@ async function* joinStore(choices: JoinChoices, options: JoinOptions): AsyncIter
   try {
     yield* runJoin(join);
   } catch (error) {
-    // A store that has readmitted this node's person takes a new device of that person only with the phrase. So the
-    // join runs again, as a recovery.
+    // If an admin has let this node's person back in, the store takes a new device of theirs only with the phrase. So
+    // the join runs again, as a recovery.
     const phrase = choices.ownPhrase;
     if (phrase === undefined || codeIn(reasonOf(error))?.code !== "phrase-needed") throw error;
     yield* runJoin({ ...join, method: methodOf(token, { ...choices, phrase }) });
@@ -191,6 +193,7 @@ async function* advance(
 async function ask(join: Join): Promise<In<"accepted" | "alone">> {
   const { method, catalog } = join;
   const found = catalog.byGenesis(method.token.genesisHash);
+  // A backup is a copy that came from an export file, and has never had this node as a member.
   const hasBackup = method.kind === "recovery" && found !== undefined && isOnlyImported(found);
   try {
     return { kind: "accepted", acceptance: await seekAcceptance({ ...join, hasBackup }) };
@@ -201,7 +204,8 @@ async function ask(join: Join): Promise<In<"accepted" | "alone">> {
     const entry = catalog.byGenesis(method.token.genesisHash);
     // The second code says that the link names nobody but this node.
     const isUnanswered = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
-    // The data in a backup stays its owner's after a removal. Members refuse the next sync, which ends the team here.
+    // The data in a backup stays its owner's after a removal. Members refuse the next sync, and this node then knows
+    // that it is out.
     const isOutSinceBackup = hasBackup && namesFormerMember(error) && hasHeads(found.store!, method);
     // A backup is needed most if the keeper has lost the store.
     const isAlone = isUnanswered || isKeeperIgnorant(error) || isOutSinceBackup;
@@ -241,8 +245,9 @@ function isOfFormerMember({ system, genesisHash }: Store, { phrase }: Recovering
 }
 
 /**
- * Whether the phrase is the cause of a failed recovery, and not the silence of the members. The phrase that this node
- * uses already is right for a store that it has joined, even if the copy is too old to know it.
+ * Whether the phrase is the cause of a failed recovery, and not the silence of the members. That is so if nobody has
+ * answered, and the copy does not know the phrase. There is one exception: this node's own phrase is right for a store
+ * that it has joined, even if the copy is too old to know it.
  */
 function isPhraseAtFault({ copy, recovery, error }: In<"alone">, { newcomer }: Join): boolean {
   const { system, genesisHash } = copy.store;
@@ -290,6 +295,7 @@ async function* firstSync(state: In<"syncing">, join: Join): AsyncGenerator<Join
 
   const error = yield* withProgress(syncing, copy, join);
   if (error === undefined) {
+    // `openCopy` has marked a new copy as `partial`. This removes the mark.
     await join.stores.noteWhole(store, "join");
     return { ...state, kind: "synced" };
   }
@@ -304,7 +310,8 @@ async function unlock({ copy, contact, takeKeys }: In<"synced">, join: Join): Pr
   const { store, row } = copy;
   if (takeKeys) assertNotHeldBack(store, join);
   assertRecoveryIsWhole(store, contact, join);
-  // A contact that lacks this node's removal accepts it all the same, as another device of a removed person does.
+  // A contact that has not heard of this node's removal still accepts it, as another device of a removed person does.
+  // So this throws if the node knows of its removal from elsewhere.
   if (store.isOpen) join.departures.assertInside(store);
 
   await takeKeys?.();
@@ -361,8 +368,9 @@ function newcomerFor(token: InviteToken | StoreLink, { people, nodeName: name }:
 /** Opens this node's copy of the store, and creates it from the genesis if there is none. */
 async function openCopy({ genesis, contact, wasMember }: Acceptance, join: Join): Promise<Copy> {
   const { stores, catalog, membership, returns } = join;
-  // The node trusts `inviter` until the log shows the members. With `isReturning`, it does not write before its earlier
-  // writes are back, because that would fork its chain. `begin` ignores both if the copy exists.
+  // The `row` is what this node saves about the store. The node trusts its `inviter` until the log shows the members.
+  // With `isReturning`, the node does not write before its earlier writes are back. A new write would *fork* its chain:
+  // two of its writes would have the same predecessor. `begin` ignores both if the copy exists.
   const origin = { inviter: contact, ...(wasMember === true && { isReturning: true }) };
   const { store, problem, ...entry } = await stores.begin(genesis, { ...origin, partial: "join" });
   if (store === undefined)
@@ -411,7 +419,8 @@ function assertNotHeldBack(root: Store, { clocks, membership, self }: JoinPorts)
 
 /**
  * The *heads* of a link are the latest changes of the members that its maker knew. The admission of a recovered device
- * cites them, so it does not count in a log that lacks them. A store that has closed meanwhile cannot be checked.
+ * names them as parents, so it does not count in a log that lacks them. A store that has closed meanwhile cannot be
+ * checked.
  */
 function assertRecoveryIsWhole(root: Store, contact: PubKey, { method, self }: Join): void {
   const recovery = asRecovery(method);

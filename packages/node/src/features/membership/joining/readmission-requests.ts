@@ -2,15 +2,18 @@
  * Tells admins that a former member asks to come back (people.md §5).
  *
  * An invite often cannot let a former member in again, because an admin must decide that. When this node refuses a join
- * for that reason, it notes the request here. A page reaches only a keeper, so the node also passes the request to each
- * admin that syncs with it. An admin's findings then advise a readmission. The requests are kept only in memory, one
- * for each person. One shows until it is answered, or for `ASKS_BACK_MS`.
+ * for that reason, it notes the request here. This node may not be an admin: a web page reaches only a *keeper*, a
+ * server that stores the team's encrypted writes. So the node passes the request to each admin that syncs with it.
+ *
+ * An admin's *findings*, the warnings in a store's status, then advise a *readmission*: giving the person a role again.
+ * The *inventory*, this node's own database, keeps one request for each person. A request is *open* until it is
+ * answered, for at most `ASKS_BACK_MS`. Requests belong to a *root*, the store that holds the members.
  */
 import type { Store } from "@lattice/kernel";
 import {
   advice,
-  bytesKey,
   coded,
+  equalBytes,
   PUBKEY_BYTES,
   reason,
   toHex,
@@ -21,31 +24,21 @@ import {
 import { shortForm } from "@lattice/model/internal/short-form";
 import type { sync } from "@lattice/proto";
 import { checkShape, type SessionExtension, type SessionPort } from "@lattice/sync";
-import { ASKS_BACK_MS } from "../../../limits.ts";
+import { ASKS_BACK_MS, ASKS_BACK_SAVE_MS } from "../../../limits.ts";
+import type { Inventory, ReturnRequest } from "../../../stores/inventory.ts";
 import { isSamePerson } from "../members/key-checks.ts";
 import { mayAskBack } from "../people/has-gone-alone.ts";
 import { grantCountOf } from "../people/readmissions.ts";
 
-interface Request {
-  /** The former key that a readmission would name. */
-  readonly key: PubKey;
-  readonly atMs: number;
-  /** How many grants the key had then. A further grant answers the request, even if it is revoked again. */
-  readonly grantCount: number;
-}
-
 export class ReadmissionRequests {
   readonly #clock: Clock;
-  /**
-   * By the `bytesKey` of a root's genesis hash, because a keeper closes a team that nobody uses. The inner maps are by
-   * that of a person.
-   */
-  readonly #requestsByRoot = new Map<string, Map<string, Request>>();
+  readonly #inventory: Inventory;
   /** The live sessions whose peers take requests. */
   readonly #sessions = new Set<SessionPort>();
 
-  constructor(clock: Clock) {
+  constructor({ clock, inventory }: { readonly clock: Clock; readonly inventory: Inventory }) {
     this.#clock = clock;
+    this.#inventory = inventory;
   }
 
   note(root: Store, key: PubKey): void {
@@ -54,7 +47,10 @@ export class ReadmissionRequests {
     for (const session of this.#sessions) if (session.store === root) this.#pass(session, request);
   }
 
-  /** Requests wait until the session is live, because the peer may first have to hear of the removal. */
+  /**
+   * Requests wait until the session is *live*, after its first sync. An admin that has not heard of the removal yet
+   * would ignore them.
+   */
   extend(session: SessionPort): SessionExtension {
     return {
       flag: "asksBack",
@@ -84,7 +80,7 @@ export class ReadmissionRequests {
     return this.#openIn(root).some(({ key }) => isSamePerson(root.system, key, member));
   }
 
-  #pass(session: SessionPort, { key: member, atMs, grantCount }: Request): void {
+  #pass(session: SessionPort, { key: member, atMs, grantCount }: ReturnRequest): void {
     if (!session.mayRead() || !session.store.roster.can(session.peer, "admin")) return;
     const ageMs = Math.max(0, Math.floor(this.#clock.now() - atMs));
     session.send({ oneofKind: "asksBack", asksBack: { member, grantCount, ageMs } });
@@ -97,30 +93,31 @@ export class ReadmissionRequests {
     if (this.#isOpen(root, request) && mayAskBack(root.system, request.key)) this.#keep(root, request);
   }
 
-  #keep(root: Store, request: Request): void {
-    for (const [name, requests] of this.#requestsByRoot)
-      if (![...requests.values()].some((each) => this.#isRecent(each))) this.#requestsByRoot.delete(name);
-
-    const name = bytesKey(root.genesisHash);
-    const requests = this.#requestsByRoot.get(name) ?? new Map<string, Request>();
-    requests.set(bytesKey(root.system.personOf(request.key)), request);
-    this.#requestsByRoot.set(name, requests);
+  /** A device repeats its request, and each session passes it on again, so only some of them cost a write. */
+  #keep(root: Store, request: ReturnRequest): void {
+    const open = this.#openIn(root);
+    const isRepeated = ({ key, atMs }: ReturnRequest): boolean =>
+      equalBytes(key, request.key) && request.atMs - atMs < ASKS_BACK_SAVE_MS;
+    if (open.some(isRepeated)) return;
+    const ofOthers = open.filter(({ key }) => !isSamePerson(root.system, key, request.key));
+    this.#inventory.putReturnRequests(root.id, [...ofOthers, request]);
   }
 
-  #openIn(root: Store): Request[] {
-    const requests = this.#requestsByRoot.get(bytesKey(root.genesisHash))?.values() ?? [];
-    return [...requests].filter((request) => this.#isOpen(root, request));
+  #openIn(root: Store): ReturnRequest[] {
+    return this.#inventory.returnRequests(root.id).filter((request) => this.#isOpen(root, request));
   }
 
-  #isOpen({ system }: Store, request: Request): boolean {
+  #isOpen({ system }: Store, request: ReturnRequest): boolean {
     const { key, grantCount } = request;
+    // `grantCount` is how often the key had been given a role when it asked. A readmission adds one, so the request
+    // stays answered even after another removal.
     const isUnanswered = system.isFormerMember(key) && grantCountOf(system, key) === grantCount;
     // The person may have come back without an admin, with a phrase that has stayed in the store.
     const isPersonBack = system.devicesOf(key).length > 0;
     return isUnanswered && !isPersonBack && this.#isRecent(request);
   }
 
-  #isRecent({ atMs }: Request): boolean {
+  #isRecent({ atMs }: ReturnRequest): boolean {
     return this.#clock.now() - atMs < ASKS_BACK_MS;
   }
 }

@@ -1,6 +1,7 @@
 /**
  * The reasons for which a member refuses a join. The member throws a `refusal`, and the newcomer passes what it
- * receives to `explainRefusal`.
+ * receives to `explainRefusal`. The *newcomer* is the node that asks to join. A *keeper*, a server that stores a team's
+ * encrypted writes, answers joins like a member.
  *
  * A general error code, a text and the refusal's name travel between the two. The newcomer looks the refusal up in the
  * same table, to find the *problem*, which is the code that apps act on, and the advice. Release 0.6 sends no name, and
@@ -58,28 +59,33 @@ const REFUSALS = {
     problem: "already-member",
     text: `this node is another member of this store: ${NEW_IDENTITY}`,
   },
+  // A former member has shown an invite that cannot bring it back. The admins are told.
   former: { code: INVALID, problem: "awaiting-admin", text: "only an admin can let a former member back in" },
   formerPhrase: {
     code: INVALID,
     problem: "awaiting-admin",
     text: "no present member of this store has this recovery phrase: ask an admin to readmit you",
   },
+  // An admin has let the person back in, and a new device of theirs has shown an invite.
   returned: {
     code: DENIED,
     problem: "phrase-needed",
     text: "you are a member again, but this device is new to the store: give the phrase",
   },
+  // A former device has asked a member whose role is too low to admit it.
   rank: {
     code: INVALID,
     problem: "admin-needed",
     text: "this member cannot admit you: try again when the inviter is online",
   },
+  // The *enrolment* is the admission that the newcomer signs itself.
   enrolment: { code: INVALID, problem: "join-refused", text: "the enrolment is invalid" },
   devices: {
     code: DENIED,
     problem: "too-many-devices",
     text: "this person has too many devices: remove one first",
   },
+  // The newcomer's software is too old for the store's version of the protocol.
   level: {
     code: DENIED,
     problem: "update-needed",
@@ -137,8 +143,8 @@ export function explainRefusal(error: unknown, shown: "invite" | "phrase", self:
 
   const problem = known ?? (code === INVALID ? INVALID : "join-refused");
   // Released apps expect the one problem `invite-invalid` for a withdrawn and for an unknown invite, so its data names
-  // the cause. An invite whose inviter was demoted counts as withdrawn. A text that the table lacks means that the
-  // member does not know what it was shown.
+  // the cause. A *withdrawn* invite is one that a member has cancelled. One whose inviter was demoted counts as that
+  // too. A text that the table lacks means that the member does not know what it was shown.
   const cause = known ? "withdrawn" : `unknown-${shown}`;
   const why =
     problem === INVALID && cause === "unknown-phrase" ? reason`${said}; ${IF_PHRASE_IS_RIGHT}` : said;
@@ -152,7 +158,10 @@ function phraseLiftsNoRemoval(self: PubKey): Reason {
   return coded("removed", {}, text);
 }
 
-/** Whether a keeper has refused because it does not have the store, or may have lost a part. That says nothing about a phrase. */
+/**
+ * Whether a keeper has refused because it does not have the store, or may have lost a part. Such a refusal does not
+ * show that the phrase is wrong.
+ */
 export function isKeeperIgnorant(error: unknown): boolean {
   const lacksStore = LatticeError.from(error).details["refusal"] === "unknownStore";
   return lacksStore || codeIn(reasonOf(error))?.code === "keeper-restored";

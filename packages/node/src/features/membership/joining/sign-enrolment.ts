@@ -1,7 +1,7 @@
 /**
- * Signs a newcomer's *enrolment*: the intentions that admit it to a store (people.md §3, §4, §6). The
- * newcomer signs them with a key that the store knows already, and the member that it has asked takes them into its
- * log. There are two such keys:
+ * Signs an *enrolment*: the writes, or *intentions*, that admit a node to a store (people.md §3, §4, §6). That node,
+ * the *newcomer*, signs them with a key that the store knows already, and the member that it has asked takes them into
+ * its log. There are two such keys:
  *
  * - A *ticket* is the key of an invite. It only admits others.
  * - A recovery key, which a phrase has opened, admits a new device to its person.
@@ -25,14 +25,16 @@ import { signChain, systemStep, type Step } from "../people/key-chain.ts";
 import { newRecoveryKey } from "../people/phrase/phrase.ts";
 
 /**
- * What a member has offered, in the store with this genesis: the person, the role, and the `end` of the signing key's
- * chain, where the enrolment goes. An offer without an `end` is refused before it comes here.
+ * What a member has offered, in the store whose first write is `genesisId`: the person, the role, and the `end` of the
+ * signing key's chain, where the enrolment goes. A *chain* is the sequence of one key's writes, and a *person* is the
+ * group of keys of one user. An offer without an `end` is refused before it comes here.
  */
 export type Offer = sync.Enrol & { readonly genesisId: IntentionId };
 
 /**
- * Each use of a ticket admits exactly one key: the device, or a new recovery key, which then admits the device and so
- * outranks it. Only that recovery key also names the person, because a ticket can sign nothing but admissions.
+ * Each use of a ticket admits exactly one key: the device, or a new recovery key, which then admits the device. An
+ * older key can remove the younger ones of its person, so the phrase can later remove that device. Only the recovery
+ * key also names the person, because a ticket can sign nothing but admissions.
  */
 export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer): Offered[] {
   const { signer: device, name, phraseKey, random } = newcomer;
@@ -59,7 +61,7 @@ export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer):
   const use = useTicket(recovery.signer, recoveryAdmission(recovery, ownSeat, phraseKey));
 
   // The recovery key begins a chain of its own, at the genesis. Its ops count only after its admission, so the chain
-  // cites the use, and is dated one tick later.
+  // *cites* the use, which means that it names the use as a parent. It is dated one tick of the clock later.
   const { id: useId } = decodeIntention(use[0]!.body) as Intention;
   const start = { prev: offer.genesisId, prevSeq: 0, grants: [useId], timestamp: end.timestamp + 1n };
   const steps = [admission(device, ownSeat, { name }), ...naming(newcomer.personName)];
@@ -78,7 +80,7 @@ export function enrolByRecoveryKey(
   const seat = seatOf(offer);
   const end = offer.end!;
   const cites = offer.heads as IntentionId[];
-  // If the device was a member before, `after` names the revocations that this admission lifts.
+  // If the device was a member before, `after` names its earlier removals, which this admission undoes.
   const { after } = offer;
   const step = { ...admission(device, seat, { name, ...(after.length > 0 && { after }) }), cites };
 

@@ -2,6 +2,9 @@
  * Chooses the other members and keepers that an invite or a link names, and their addresses. The holder of the token
  * can then join while the token's maker is offline or unreachable. A token has room for only a few of each, so the most
  * useful come first.
+ *
+ * A *keeper* is a server that stores and forwards a team's encrypted writes. A *root* is a store without a parent,
+ * which holds the members.
  */
 import type { Store } from "@lattice/kernel";
 import type { PubKey } from "@lattice/model";
@@ -24,8 +27,9 @@ interface ContactPorts {
 }
 
 /**
- * The contacts of an invite for this role: the keepers, the members that can write, and the first few in any case,
- * because they can relay. Those with `admits` are asked first.
+ * The contacts of an invite for this role: the keepers, and the members that can write. The first few peers are kept
+ * even if they only read, because they can *relay*: pass a connection on to another member. `admits` marks the keepers
+ * and the admins that can give this role, which the token's holder asks first.
  */
 export function helpersOfInvite(
   root: Store,
@@ -68,8 +72,8 @@ export function contactsOf(root: Store, { membership, reach: { book }, lastSeen 
 }
 
 /**
- * A few addresses for nodes, and a few for pages. The first is a `proven` one, at which this node has reached the peer.
- * Then come public ones before private ones.
+ * A few addresses for nodes, and a few for web pages. The first is a `proven` one, at which this node has reached the
+ * peer. Then come public ones before private ones.
  */
 function bestAddresses(peer: PubKey, book: Reach["book"]): string[] {
   const nearness = (address: string): number => SCOPES.indexOf(scopeOf(address));

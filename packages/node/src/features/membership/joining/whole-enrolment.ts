@@ -1,10 +1,11 @@
 /**
- * Checks an *enrolment* before a member takes it into its log (people.md §3, §6). An enrolment is the few intentions
- * with which a newcomer admits itself, signed with the key of its invite or with a recovery key.
+ * Checks an *enrolment* before a member takes it into its log (people.md §3, §6). An enrolment is the few signed
+ * writes, or *intentions*, with which a node admits itself. This file calls them *steps*. That node, the *newcomer*,
+ * signs them with the key of its invite, a *ticket*, or with the *recovery key* that its phrase opens.
  *
- * The newcomer is not trusted, and a part of an enrolment would leave the invite open, with a key in it that somebody
- * else has chosen. So the log must be able to take all steps at once, each step must be valid, and together they must
- * have the expected shape.
+ * The newcomer is not trusted. With only a part of an enrolment, the log could have a recovery key that the newcomer
+ * has chosen, but not its device. So the log must be able to take all steps at once, each step must be valid, and
+ * together they must have the expected shape.
  */
 import { decodeOps, type Store } from "@lattice/kernel";
 import {
@@ -27,10 +28,14 @@ import { ENROLMENT_STEP_BYTES_MAX, ENROLMENT_STEPS_MAX } from "../../../limits.t
 export interface Enrolling {
   /** The invite or the recovery key that signs the enrolment. */
   readonly key: PubKey;
-  /** The person of that key. If the key is an invite that founds a new person, this is the key itself. */
+  /**
+   * The *person* of that key: the group of one user's keys, named by the first of them. If the key is an invite that
+   * founds a new person, this is the key itself.
+   */
   readonly person: Uint8Array;
   /** The newcomer's device. */
   readonly peer: PubKey;
+  /** The time on this member's clock. */
   readonly nowMs: number;
 }
 
@@ -90,7 +95,8 @@ export function isWholeEnrolment(
 
 /**
  * Undefined unless the body is a small intention with a valid signature and one system op, in the known format 1. The
- * size has a limit because a keeper takes enrolments even beyond its quota.
+ * size has a limit because a *keeper*, a server that stores a team's encrypted writes, takes enrolments even beyond its
+ * quota.
  */
 function decodeStep({ body, signature }: sync.SignedBody): Step | undefined {
   if (body.length > ENROLMENT_STEP_BYTES_MAX) return undefined;
@@ -101,7 +107,7 @@ function decodeStep({ body, signature }: sync.SignedBody): Step | undefined {
   return op?.oneofKind === "system" && op.system.schema === 1 ? { intention, op: op.system.op } : undefined;
 }
 
-/** Whether the log would witness all steps now. It must not take some of them, and reject or hold back the others. */
+/** Whether the log would accept all steps now. It must not take some of them, and reject or hold back the others. */
 function fitsLog({ id: storeId, history }: Store, steps: readonly Step[], { nowMs }: Enrolling): boolean {
   const stepById = new Map(steps.map(({ intention }) => [bytesKey(intention.id), intention]));
   return steps.every(({ intention }, at) => {
@@ -115,10 +121,11 @@ function fitsLog({ id: storeId, history }: Store, steps: readonly Step[], { nowM
     const followsParents = parents.every(
       (each) => each !== undefined && each.timestamp < timestamp && compareBytes(each.id, id) < 0,
     );
-    // Every chain begins at the genesis, which has the sequence number 0.
+    // A *chain* is the sequence of one key's writes. Each begins at the store's first write, whose sequence number is
+    // 0.
     const continuesChain = prev?.seq === seq - 1 && (prev.seq === 0 || equalBytes(prev.author, author));
-    // The steps may be in two chains, so each must cite the one before it. No node can then have a later step without
-    // the earlier ones.
+    // The steps may be in two chains, so each must name the step before it as a parent. No node can then have a later
+    // step without the earlier ones.
     const buildsOnLastStep = at === 0 || parents.includes(steps[at - 1]!.intention);
     const isForStore = equalBytes(intention.storeId, storeId);
     return isForStore && !isTooFarAhead && followsParents && continuesChain && buildsOnLastStep;
@@ -155,8 +162,8 @@ function letterOfAdmission(
   const hasFault = faultOfAdmit(admit, role, { isByOwn: true }) !== "";
   if (hasFault || !verifyConsent(member, genesisHash, consent)) return INVALID;
 
-  // A recovery key must be new to the store. It also needs a box, which holds its sealed seed, or no phrase could open
-  // it.
+  // A recovery key must be new to the store. It also needs a box, which holds its encrypted secret, or no phrase could
+  // open it.
   if (consent.kind === KeyKind.RECOVERY)
     return box && system.admissionOf(member as PubKey) === undefined ? "r" : INVALID;
 

@@ -5,9 +5,9 @@
  * Archiving and destroying set a *status*, which holds for all members. An admin can unarchive a store, but destruction
  * is final. Deleting removes only this node's copy.
  *
- * The root records the status of all stores below it, so members learn it even for children that they do not hold. An
- * archived or destroyed store refuses all calls but still syncs. So members that were offline hear of it, and their
- * last writes are not lost.
+ * The *root*, the top store of a team, records the status of all stores below it. So members learn it even for children
+ * that they do not hold. An archived or destroyed store refuses all calls but still syncs. So members that were offline
+ * hear of it, and their last writes are not lost.
  */
 import {
   advice,
@@ -41,8 +41,8 @@ import type { NodeFeature } from "../../../feature.ts";
 /** Why a store is not in use. */
 export interface Closure {
   /**
-   * `cut`: an admin created it, but a revocation has since cut that write. Its parent no longer lists it, so it counts
-   * as archived.
+   * `cut`: an admin has created the store, but was later removed or demoted as of an earlier time. That has undone the
+   * creation. The parent no longer lists the store, so it counts as archived.
    */
   readonly kind: "archived" | "destroyed" | "cut";
   /** The store that has this status: the store itself, or one above it. */
@@ -58,7 +58,9 @@ export interface ChildChoice {
   readonly name: string;
   /** The name that it was created with. Only the child itself records a later one. */
   readonly firstName: string;
+  /** Whether the pattern matches. */
   readonly isWanted: boolean;
+  /** Whether this node has a copy. */
   readonly isHere: boolean;
 }
 
@@ -87,15 +89,13 @@ export class Lifecycle implements NodeFeature {
   }
 
   /**
-   * Undefined if the store is in use. If this store or one above it is destroyed, that is the reason. Otherwise it is
-   * the one nearest to the root, because the stores below cannot be used before that is undone.
+   * Undefined if the store is in use. A destruction of this store or of one above it comes first. Otherwise the closure
+   * nearest to the root counts, because the stores below cannot be used before it is undone.
    */
   closureOf(entry: Entry): Closure | undefined {
     const { catalog } = this.#options;
     const rootSystem = catalog.rootAbove(entry.row)?.store?.system;
-    // `hasLevelOps` says that the root has ops which release 0.1 did not know. Without them, it has neither a status
-    // nor a revocation.
-    if (rootSystem?.hasLevelOps() !== true) return undefined;
+    if (rootSystem === undefined) return undefined;
 
     let found: Closure | undefined;
     for (let origin: Entry | undefined = entry; origin !== undefined; origin = catalog.parentOf(origin.row)) {
@@ -112,14 +112,15 @@ export class Lifecycle implements NodeFeature {
     return this.closureOf(entry)?.kind === "destroyed";
   }
 
-  /** Whether the root of the store is archived, and names a successor. */
+  /** Whether the root of the store is archived, and names a *successor*: the root that its team has moved to. */
   hasMoved(entry: Entry): boolean {
     return this.blockOf(entry)?.movedTo !== undefined;
   }
 
   /**
-   * The block with which a store that is not in use refuses calls. This works for a store that is not open, too. The
-   * block's kind is `archived` for all three reasons.
+   * A store's *gate* refuses calls while it has a *block*, a reason why. This returns the block of a store that is not
+   * in use. This works for a store that is not open, too. The block's kind is `archived` for all three kinds of
+   * `Closure`.
    */
   blockOf(entry: Entry): BlockOf<"archived"> | undefined {
     const closure = this.closureOf(entry);
@@ -136,8 +137,8 @@ export class Lifecycle implements NodeFeature {
   }
 
   /**
-   * The node also calls this when a status has changed. That applies to the stores below too, so their blocks are set
-   * again.
+   * The node also calls this when a status has changed. A status applies to the stores below too, so their blocks are
+   * set again.
    */
   onMembersChanged(store: Store): void {
     for (const each of [store, ...this.#options.catalog.below(store)]) this.attach(each);
@@ -167,6 +168,7 @@ export class Lifecycle implements NodeFeature {
     // Destruction is final, and a store cannot be in use while one above it is not.
     const isInherited = closure !== undefined && closure.origin.row !== entry.row;
     if (isDestroyed || (isInherited && status === "active")) throw blockError(this.blockOf(entry)!);
+    // Unarchiving a store whose creation was undone creates it again in its parent.
     if (closure?.kind === "cut" && status === "active") await this.#addAgain(entry.row);
 
     const { genesisHash } = entry.row;
@@ -183,7 +185,8 @@ export class Lifecycle implements NodeFeature {
   }
 
   /**
-   * Removes this node's copy of a store and of those below it. Without `force`, members must confirm that they hold it.
+   * Removes this node's copy of a store and of those below it. Without `force`, other members must confirm that they
+   * hold its writes and files.
    */
   async delete(entry: Entry, { force, signal }: { force: boolean; signal?: AbortSignal }): Promise<void> {
     const { catalog, stores, copyGuard, departures } = this.#options;
@@ -196,8 +199,8 @@ export class Lifecycle implements NodeFeature {
     const isHandedOver = catalog.entryOf(root)!.row.leaving?.isHandedOver === true;
     // The guard calls this if no write would be lost, or if it is forced. Otherwise it returns the risks.
     const letGo = async (): Promise<void> => {
-      // This check comes after the guard's, so that nobody forces the deletion because of it without having seen the
-      // risks. It reads the row again, which may have changed during the wait.
+      // This check comes after the guard's. Its error advises force, and nobody should force a deletion without having
+      // seen the risks. It reads the row again, which may have changed during the wait.
       if (!force) this.#assertAnnounced(catalog.get(entry.row.id) ?? entry, root);
       await stores.remove(catalog.subtree(entry));
     };
@@ -219,8 +222,9 @@ export class Lifecycle implements NodeFeature {
   }
 
   /**
-   * A root is in use while this node is a member that is not leaving. A child is in use while the node wants it, and
-   * would fetch it again. Even `force` does not skip this check.
+   * Throws if this node still needs the store. It needs a root while it is a member that is not leaving. It needs a
+   * child while the parent's pattern matches, because it would fetch the child again. Even `force` does not skip this
+   * check.
    */
   #assertUnused(entry: Entry, root: Store): void {
     const isRoot = entry.store === root;
@@ -244,8 +248,9 @@ export class Lifecycle implements NodeFeature {
 
     const ending = root.system.statusOf(row.genesisHash);
     if (ending?.status === STATUS.destroyed) {
-      // The holders are the members and keepers, including this node. `hasUnsentWrites` says that some of its writes
-      // are not known to be with any other holder. The op that has destroyed the store may be among them.
+      // The holders are the members, including this node, and the keepers, which are servers with a copy.
+      // `hasUnsentWrites` says that some of this node's writes are not known to be with any other holder. The op that
+      // has destroyed the store may be among them.
       const hasOtherHolders = membership.holdersOf(root).length > 1;
       if (!hasOtherHolders || !holdings.hasUnsentWrites(root)) return;
       const problem = equalBytes(ending.by, root.author)
@@ -284,8 +289,8 @@ export class Lifecycle implements NodeFeature {
   }
 
   /**
-   * Whether the parent lists this child, and its pattern matches. While the parent is not open, that cannot be known,
-   * so the child counts as wanted.
+   * Whether the parent lists this child, and the parent's pattern matches. While the parent is not open, that cannot be
+   * known, so the child counts as wanted.
    */
   #isWanted(row: StoreRow): boolean {
     const { catalog } = this.#options;
@@ -297,15 +302,15 @@ export class Lifecycle implements NodeFeature {
   }
 
   /**
-   * Finds the op that has added a child to its parent, if a revocation has cut that op. A child that its parent does
-   * not list for another reason, such as a restored backup, stays in use.
+   * Finds the op that has added a child to its parent, if a removal or demotion of its author has undone that op. A
+   * child that its parent does not list for another reason, such as a restored backup, stays in use.
    */
   #cutCreation(row: StoreRow): CutCreation | undefined {
     const system = this.#options.catalog.parentOf(row)?.store?.system;
     return system && cutCreation(system, row.genesisHash);
   }
 
-  /** Repeats the op that a revocation has cut, so that the parent lists the child again. */
+  /** Repeats the op that was undone, so that the parent lists the child again. */
   async #addAgain(row: StoreRow): Promise<void> {
     const parent = this.#options.catalog.parentOf(row)!.store!;
     const { childAdd: cut } = this.#cutCreation(row)!;

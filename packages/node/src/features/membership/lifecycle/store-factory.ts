@@ -1,8 +1,8 @@
 /**
  * Creates new stores: root stores, and children of other stores (weaver.md §7). Service.
  *
- * A store begins with its genesis, and a child also needs an op in its parent that lists it. There are two special
- * cases:
+ * A *root* has no parent, and holds the members. Every store begins with its *genesis*, the first write, whose hash
+ * gives its id. A child also needs an op in its parent that lists it. There are two special cases:
  *
  * - A *draft* is hidden until it is complete, so a failure or a crash leaves nothing behind. Every new root is one, and
  *   so are the stores of a copy.
@@ -62,11 +62,11 @@ export interface StoreFactoryOptions {
     /** Returns the encrypted form of a store type. */
     typeOf(plain: StoreType): StoreType;
     /**
-     * Returns a text that all members derive alike from a name, with the root's first key. Nobody else can confirm a
-     * guess of it.
+     * Returns a text that all members derive alike from a name, with the root's first encryption key. Nobody else can
+     * use that text to confirm a guess of the name.
      */
     disguise(parent: Store, name: string): string;
-    /** Gives a new root its first key. */
+    /** Gives a new root its first encryption key. */
     found(root: Store): Promise<void>;
   };
   readonly account: { isRoot(store: Store): boolean };
@@ -76,14 +76,14 @@ export interface StoreFactoryOptions {
 }
 
 /**
- * With a `founding`, the caller has made the genesis of a root, which a recovery key has signed. An account does that,
- * because its genesis follows from its phrase.
+ * With a `founding`, the caller has made the genesis of a root, which a recovery key has signed. An *account*, the
+ * store that lists a person's teams, does that, because its genesis follows from its recovery phrase.
  */
-type Wanted = NewStore & { readonly founding?: Founding | undefined };
+type StoreRequest = NewStore & { readonly founding?: Founding | undefined };
 
 type NewChild = NewStore & { readonly parent: Store };
 
-export type CreateStore = (wanted: Wanted) => Promise<Entry>;
+export type CreateStore = (wanted: StoreRequest) => Promise<Entry>;
 
 export class StoreFactory {
   readonly #options: StoreFactoryOptions;
@@ -120,15 +120,16 @@ export class StoreFactory {
       if (!isListed()) assertAccepted(parent, submitted);
     }
 
-    // Unlike a new store, this one may have earlier writes of this node, which a new write would fork. So it is adopted
-    // like a child that a peer has made.
+    // Unlike a new store, this one may have earlier writes of this node on other nodes. A new write would *fork* those:
+    // claim the same place in this node's sequence. So the store is adopted like a child that a peer has made.
     const entry = await adoption.adopt(parent, genesis);
 
     // A derived genesis keeps the first schema of its type, so that a newer one does not change the id. So its creator
-    // raises the store afterwards, unless writes are blocked.
+    // *raises* the store to the present versions afterwards, unless writes are blocked.
     const { store } = entry;
-    if (isNew && store !== undefined && !store.gate.check("system-write")) await raiseToNewest(store);
-    // The features take a created store for one without earlier writes, and write to it without waiting for a sync.
+    if (isNew && store !== undefined && !store.gate.check("system-write"))
+      await Promise.all([raiseToNewest(store), raiseVersion(store, parent)]);
+    // On `onCreated`, the features assume that the store has no earlier writes, and write without waiting for a sync.
     if (isNew && store !== undefined) await features.emit("onCreated", store);
     return entry;
   }
@@ -137,19 +138,19 @@ export class StoreFactory {
   async draft<T>(build: (create: CreateStore) => Promise<T>): Promise<T> {
     const { drafts, listings } = this.#options;
     const ids: StoreId[] = [];
-    const create = async (wanted: Wanted, mark: MarkDraft): Promise<Entry> => {
+    const create = async (wanted: StoreRequest, mark: MarkDraft): Promise<Entry> => {
       const entry = await this.#create(wanted, mark);
       ids.push(entry.row.id);
       return entry;
     };
     const built = await drafts.build((mark) => build((wanted) => create(wanted, mark)));
-    // Only now may a parent that other members have list its new child.
+    // Other members must not see a draft, so a parent that they share lists its new child only now.
     for (const id of ids) await listings.complete(id);
     return built;
   }
 
-  /** With `mark`, the store is a draft. That function notes it as one, which must happen before the store has files. */
-  async #create(wanted: Wanted, mark?: MarkDraft): Promise<Entry> {
+  /** With `mark`, the store is a draft. `mark` records that, and must run before the store has files. */
+  async #create(wanted: StoreRequest, mark?: MarkDraft): Promise<Entry> {
     const { name, parent, windowMs } = wanted;
     const { stores, clockRepair, catalog, listings } = this.#options;
     const encryption = isEncrypted(wanted) ? this.#options.encryption : undefined;
@@ -168,13 +169,13 @@ export class StoreFactory {
     });
     const id = storeIdOf((decodeIntention(genesis.body) as Intention).hash);
 
-    // Other members must not see a draft, so a parent that they have lists it only when it is complete.
+    // Other members must not see a draft, so a parent that they share lists it only when it is complete.
     const isListedLater = mark !== undefined && parent !== undefined && !catalog.isDraft(parent.id);
     const isListedNow = parent !== undefined && !isListedLater;
-    // This fails before the draft is built if this node could not write the listing afterwards.
+    // This fails before the draft is built if this node could not add the child to its parent afterwards.
     if (isListedLater) parent.gate.assert("system-write");
     if (mark !== undefined) await mark(id);
-    // The pending listing is saved, so that it is also written after a crash.
+    // The node saves that the parent has yet to list the child, so that this also happens after a crash.
     if (isListedLater) await listings.defer(id, name);
     if (isListedNow) {
       // The parent comes first: other nodes would never find a child that it does not list.
@@ -207,22 +208,23 @@ export class StoreFactory {
   }
 
   /**
-   * If this node has a recovery phrase, a new recovery key signs the genesis of a root, so that it outranks this
-   * device. `admit` then makes the device a member. Without a phrase, and for every child, the node signs the genesis
-   * itself.
+   * If this node has a recovery phrase, a new recovery key signs the genesis of a root. That key is then older than
+   * this device, and can remove it after a theft. `admit` then makes the device a member. Without a phrase, and for
+   * every child, the node signs the genesis itself.
    */
   #makeGenesis(
     type: StoreType,
-    wanted: Omit<Wanted, "name" | "type">,
+    wanted: Omit<StoreRequest, "name" | "type">,
   ): { genesis: Offered; admit?: Founding["admit"] } {
     const { parent, windowMs, founding } = wanted;
+    if (founding !== undefined) return founding;
     const { signer, random, people } = this.#options;
     const hlc = this.#clockOfGenesis(parent);
+    // A built-in type starts at its newest schema. Any other may name an earlier one, so that older code can join.
     const schema = isBuiltIn(type) ? type.schema : undefined;
     const fields = { type, hlc, random, parent: parent?.genesisHash, windowMs, schema };
-    // With a `founding`, the caller has made the genesis, and the values above are not used.
-    if (founding !== undefined) return founding;
 
+    // `newcomer` is what this node tells a new store about itself. `phraseKey` is the public key of its phrase.
     const { phraseKey, ...founder } = people.newcomer;
     if (parent !== undefined || phraseKey === undefined)
       return { genesis: createGenesis({ ...fields, signer }) };
@@ -235,9 +237,9 @@ export class StoreFactory {
   #deriveChild({ name, type: typeName, parent, windowMs }: NewChild): Offered & { hash: Hash } {
     const { catalog, stores, account } = this.#options;
     const encryption = cipherOf(parent) && this.#options.encryption;
-    // The id would let a keeper confirm a guess of the name, so it follows from a disguise. That does not work in an
-    // account: two devices can found one account while apart, each with another first key, and would derive different
-    // ids.
+    // The id would let a *keeper*, a server that stores the encrypted team, confirm a guess of the name. So the id
+    // follows from a disguise of the name. That does not work in an account. Two devices can create one account while
+    // apart, each with another first encryption key, and would derive different ids.
     const idName = encryption && !account.isRoot(parent) ? encryption.disguise(parent, name) : name;
     const plainType = stores.type(typeName);
     const type = encryption?.typeOf(plainType) ?? plainType;
@@ -245,15 +247,17 @@ export class StoreFactory {
     const child = { parent: parent.history.genesis.intention, name: idName, type, windowMs };
     for (let generation = 0; ; generation++) {
       const genesis = derivedGenesis({ ...child, generation });
-      if (!isDestroyed(catalog.rootOf(parent)?.store, genesis.hash)) return genesis;
+      const status = catalog.rootOf(parent)?.store?.system.statusOf(genesis.hash)?.status;
+      if (status !== weaver.Status.DESTROYED) return genesis;
     }
   }
 
   #clockOfGenesis(parent: Store | undefined): HybridClock {
     const { clock, catalog, clocks } = this.#options;
     const aheadMs = this.#options.clockWarnings.aheadMs();
-    // A genesis can never be redated, unlike later writes, so its time must be one that other members accept. If this
-    // machine's clock is further ahead of theirs than they allow, the genesis gets their time.
+    // Later writes can get a new date while no other node has seen them, but a genesis cannot. So its time must be one
+    // that other members accept. If this machine's clock is further ahead of theirs than they allow, the genesis gets
+    // their time.
     if (aheadMs > FUTURE_MS_MAX)
       return new HybridClock({
         now: () => clock.now() - aheadMs,
@@ -261,7 +265,8 @@ export class StoreFactory {
       });
 
     const above = parent && catalog.entryOf(parent);
-    // A child shares the clock of its root. A new root does not share that of another one, which may be far ahead.
+    // A child shares the clock of its root. A new root does not share the clock of another root, which may be far
+    // ahead.
     return above ? clocks.of(above.row).hlc : new HybridClock(clock);
   }
 }
@@ -279,13 +284,6 @@ function childAddOf({ body, signature }: Offered, alias: string): weaver.SystemO
   return { oneofKind: "childAdd", childAdd: { genesisBody: body, genesisSignature: signature!, alias } };
 }
 
-/** `hasLevelOps` is a cached shortcut: a root without ops newer than release 0.1 has no statuses. */
-function isDestroyed(root: Store | undefined, child: Hash): boolean {
-  return (
-    root?.system.hasLevelOps() === true && root.system.statusOf(child)?.status === weaver.Status.DESTROYED
-  );
-}
-
 function isEncrypted({ parent, isEncrypted: isWanted = false }: NewStore): boolean {
   if (parent === undefined) return isWanted;
   if (cipherOf(parent) !== undefined) return true;
@@ -296,8 +294,21 @@ function isEncrypted({ parent, isEncrypted: isWanted = false }: NewStore): boole
   );
 }
 
-/** Throws if the op was rejected. Nodes write system ops before they judge them, so that all judge alike. */
+/** Throws if the op has no effect. A node writes a system op first and judges it afterwards, as all other nodes do. */
 function assertAccepted({ system }: Store, { id }: { readonly id: IntentionId }): void {
-  const reason = system.voidReason(id) ?? "";
-  if (reason !== "") throw new LatticeError("permission-denied", describeVoid(reason));
+  const why = system.voidReason(id) ?? "";
+  if (why !== "") throw new LatticeError("permission-denied", describeVoid(why));
+}
+
+/**
+ * Raises a new child whose type has several versions. A child of its parent's type, such as a team's data, takes the
+ * version on which the members have agreed in the parent. Any other child takes the newest.
+ */
+async function raiseVersion(child: Store, parent: Store): Promise<void> {
+  const { type, system } = child;
+  // Only a type with earlier versions has an `oldestSchema`.
+  if (type.oldestSchema === undefined) return;
+  const schema =
+    parent.type.type === type.type ? Math.min(parent.system.schemaNow(), type.schema) : type.schema;
+  if (schema > system.schemaNow()) await child.raise({ schema });
 }

@@ -2,24 +2,16 @@
  * Warns if a team could lose its last admin, or seems to have lost all of them. Service.
  *
  * Only admins can invite and remove members, and no server can appoint a new one. So an admin is warned while its
- * device has the only admin's key, and other members are warned when no admin has been seen for `ADMIN_ABSENT_DAYS`.
+ * device has the only admin's key. Other members are warned when no admin has been seen for `ADMIN_ABSENT_DAYS`.
  *
- * The signs of an admin are its sessions, writes and receipts. An admin who finds nothing new signs no new receipt, so
- * in an idle team it would only seem absent. Silence therefore counts from the first write after the last sign.
+ * The signs of an admin are its sessions, its writes and its *receipts*, which confirm the writes that it has. An admin
+ * who finds nothing new signs no new receipt, so in an idle team it would only seem absent. Silence therefore counts
+ * from the first write after the last sign. Say Ann, the only admin, is last seen in March, and Ben writes next in
+ * June. Her silence counts from June.
  */
 import type { Store } from "@lattice/kernel";
 import { askAdmin } from "@lattice/kernel/internal";
-import {
-  advice,
-  coded,
-  hlcToMs,
-  idText,
-  idTimestamp,
-  reason,
-  type Clock,
-  type PubKey,
-  type Reason,
-} from "@lattice/model";
+import { advice, coded, idText, reason, type Clock, type PubKey, type Reason } from "@lattice/model";
 import { DAY_MS } from "@lattice/model/internal/time-units";
 import type { SyncSession } from "@lattice/sync";
 import type { NodeFeature } from "../../../feature.ts";
@@ -31,6 +23,7 @@ import { teamName } from "../../../stores/store-name.ts";
 import type { Holdings } from "../../copies/receipts/holdings.ts";
 import type { Account } from "../account/account.ts";
 import { dataChildOf } from "../account/data-store.ts";
+import { timeOf } from "../members/revocations.ts";
 import { devicelessPeople } from "./deviceless-people.ts";
 import type { SoleKeys } from "./sole-keys.ts";
 
@@ -107,7 +100,7 @@ export class AdminWatch implements NodeFeature {
   /** Warns a member that is not an admin if all admins have been silent for long. */
   #absentAdminsWarning(root: Store): Reason[] {
     const { clock, connector } = this.#ports;
-    // A device that has not synced knows nothing about the others.
+    // A device that is in sync with no peer (`isSame`) may only have missed the admins' signs.
     if (!connector.sessions(root).some(({ isSame }) => isSame)) return [];
     const nowMs = clock.now();
     const sinceMs = this.#silentSinceMs(root);
@@ -119,8 +112,8 @@ export class AdminWatch implements NodeFeature {
   }
 
   /**
-   * The time of the first known write after the last sign of an admin. Undefined if there is none, or if that sign is
-   * less than a day old.
+   * The time of the first known write after the last sign of an admin. Undefined if there is no such write, or if that
+   * sign is less than a day old.
    */
   #silentSinceMs(root: Store): number | undefined {
     const { catalog, clock, holdings, inventory } = this.#ports;
@@ -134,9 +127,8 @@ export class AdminWatch implements NodeFeature {
         if (clock.now() - activeMs < DAY_MS) return undefined;
       }
 
-    const writeTimes = stores.flatMap(({ history }) =>
-      history.tips().map(({ id }) => hlcToMs(idTimestamp(id))),
-    );
+    // A *tip* is the latest write of one author.
+    const writeTimes = stores.flatMap(({ history }) => history.tips().map(({ id }) => timeOf(id)));
     const savedMs = inventory.setting(settingOf(root));
     if (savedMs !== undefined) writeTimes.push(Number(savedMs));
     // This also drops a saved time once an admin has given a later sign, so the setting is never cleared.

@@ -10,9 +10,13 @@ import { shortForm } from "@lattice/model/internal/short-form";
 import { CUT_WARNING_MS } from "../../../limits.ts";
 import { mayRemove } from "../people/rank/seniors.ts";
 
-/** Returns one warning for each such person that this node can remove. `lostPhrases` are of no use for that. */
+/**
+ * Returns one warning for each such person that this node can remove. `lostPhrases` are the recovery keys of this
+ * node's own person whose words are lost, so they cannot sign a removal.
+ */
 export function devicelessPeople(root: Store, nowMs: number, lostPhrases: readonly PubKey[]): Reason[] {
   const { system } = root;
+  // A *recovery key* is the key through which a phrase acts in a team.
   return system.recoveryKeys().flatMap((recoveryKey) => {
     if (system.devicesOf(recoveryKey).length > 0) return [];
     // A person may have several phrases, and only the oldest gives the warning.
@@ -22,7 +26,7 @@ export function devicelessPeople(root: Store, nowMs: number, lostPhrases: readon
     // takes the whole person.
     const device = system.keysOf(recoveryKey).findLast((key) => hasJustSteppedDown(root, key, nowMs));
     if (device === undefined) return [];
-    // An admin that the person outranks has nothing to decide.
+    // An admin can remove only those who rank below it, and otherwise has nothing to decide.
     if (!mayRemove(root, { targets: [device, ...system.recoveryKeysOf(recoveryKey)], lostPhrases }))
       return [];
 
@@ -32,7 +36,9 @@ export function devicelessPeople(root: Store, nowMs: number, lostPhrases: readon
   });
 }
 
-/** Whether a former member has left by its own will, and this node has heard of that within `CUT_WARNING_MS`. */
+/**
+ * Whether a former member has *stepped down*, giving up its role by itself, and this node has heard of that recently.
+ */
 function hasJustSteppedDown({ system, history }: Store, key: PubKey, nowMs: number): boolean {
   const change = system.isFormerMember(key) ? system.lastChangeOf(key) : undefined;
   if (change === undefined || system.op(change.id)?.op?.op.oneofKind !== "stepDown") return false;

@@ -2,11 +2,11 @@
  * Knows the teams in which this device has its person's only key. Service.
  *
  * A person stays in a team through their devices and their recovery phrase. Without a second device or a saved phrase,
- * giving up this device's key locks them out. An app's sign-out asks here before it does that, and `AdminWatch` asks
- * the same about admins.
+ * giving up this device's key locks them out. An app asks here before a sign-out gives up that key. `AdminWatch` asks
+ * whether any admin's key would outlast this device.
  */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, idText, toHex, type PubKey } from "@lattice/model";
+import { idText, toHex, type PubKey } from "@lattice/model";
 import type { Logged } from "../../../error-log.ts";
 import type { NodeFeature } from "../../../feature.ts";
 import type { Inventory } from "../../../stores/inventory.ts";
@@ -15,6 +15,7 @@ import type { Receipts } from "../../copies/receipts/receipts.ts";
 import type { Account } from "../account/account.ts";
 import type { Lifecycle } from "../lifecycle/lifecycle.ts";
 import type { Departures } from "../members/departures.ts";
+import { includesBytes } from "../members/key-checks.ts";
 import type { People } from "../people/people.ts";
 import { recoveryKeysFor } from "../people/phrases.ts";
 
@@ -40,18 +41,17 @@ export class SoleKeys implements NodeFeature {
   }
 
   /**
-   * Whether the person is in the team, and would be locked out without this device. An account is not a team. The
-   * answer is false for a root that is not open, because its members are unknown.
+   * Whether the person is in the team, and would be locked out without this device. The answer is false for the
+   * person's *account*, the store that lists their teams. It is also false for a team that is not open, because its
+   * members are unknown.
    */
   isOnlyKey(root: Entry): boolean {
     const { self, account, lifecycle, departures } = this.#ports;
     const { store } = root;
     if (store?.system.isMember(self) !== true || account.isRoot(store)) return false;
     if (lifecycle.isDestroyed(root) || departures.isOutside(store)) return false;
-    return !this.outlastsDevice(store, [
-      ...store.system.devicesOf(self),
-      ...store.system.recoveryKeysOf(self),
-    ]);
+    const ownKeys = [...store.system.devicesOf(self), ...store.system.recoveryKeysOf(self)];
+    return !this.outlastsDevice(store, ownKeys);
   }
 
   /**
@@ -60,10 +60,9 @@ export class SoleKeys implements NodeFeature {
    */
   outlastsDevice(root: Store, keys: readonly PubKey[]): boolean {
     const { self, account, receipts } = this.#ports;
+    // `lostPhrases` are the keys of the person's earlier phrases whose words nobody has any more.
     const lost = [self, ...this.unsavedKeys(root), ...account.lostPhrases(root)];
-    return keys.some(
-      (key) => !lost.some((each) => equalBytes(each, key)) && !receipts.isCertainlyAbsent(root, key),
-    );
+    return keys.some((key) => !includesBytes(lost, key) && !receipts.isCertainlyAbsent(root, key));
   }
 
   /** The recovery keys of a phrase that the user has not saved yet, and that would be lost with this device. */
@@ -75,8 +74,9 @@ export class SoleKeys implements NodeFeature {
   }
 
   /**
-   * The teams whose copies were deleted while this device had the only key. It can still join those again, but not
-   * after a sign-out. They are given by id, because their names were deleted with the copies.
+   * The teams whose copies were deleted while this device had the only key. With that key, the device can still join
+   * those teams again. A sign-out gives the key up. The teams are given by id, because their names were deleted with
+   * the copies.
    */
   forgotten(): string[] {
     return (this.#ports.inventory.setting(this.#setting) ?? "").split(" ").filter(Boolean);

@@ -1,10 +1,10 @@
 /**
  * Recognizes a child store whose creation a revocation has undone (weaver.md §7).
  *
- * An admin creates a child with a `ChildAdd` op in its parent. If the admin is revoked, and that op lies beyond the
- * revocation's *cut*, it is void, and the parent no longer lists the child. Nodes may still have the child, with writes
- * that users want. So they treat it as archived, and an import accepts it. The void op is the only remaining link from
- * the parent to it.
+ * An admin creates a child with a `ChildAdd` op in its parent. Say Ben does that on Tuesday, and Ann removes him as of
+ * Monday. The op is then *cut*: it is void, and the parent no longer lists the child. Nodes may still have the child,
+ * with writes that users want. So they treat it as archived, and an import accepts it. The void op is the only
+ * remaining link from the parent to it.
  */
 import { decodeIntention, equalBytes, type Hash, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
@@ -16,8 +16,8 @@ export interface CutCreation {
 }
 
 /**
- * `child` is a genesis hash. Undefined if the parent lists that child, as after an admin has added it again, or if no
- * `ChildAdd` for it is cut.
+ * `child` is the hash of the child's first write, its *genesis*. Undefined if the parent lists that child, as after an
+ * admin has added it again, or if no `ChildAdd` for it is cut.
  */
 export function cutCreation(parent: SystemState, child: Hash): CutCreation | undefined {
   if (parent.child(child) !== undefined) return undefined;

@@ -1,16 +1,20 @@
 /**
- * Lets this node leave a root store, and says whether it has left or was removed (weaver.md §7, §10). Service.
+ * Lets this node leave a *root*, the store that lists a team's members, with its children. It also says whether it has
+ * left or was removed (weaver.md §7, §10). Service.
  *
  *   handing-over → announcing → announced → confirmed → left --(30 days)--> the copy is deleted
  *   any of these → staying
  *
  * Members close their sessions with a node as soon as it has no role. So it first *hands over*: it makes sure that
- * others hold all its writes and files. (That is not the hand-over of an owner's role.) Only then does it announce its
- * departure, with a step down to no role. In a root without people, a reader cannot write that. So it sends a signed
- * *notice*, and a member writes it. This feature also does that for other readers.
+ * others hold all its writes and files. Only then does it announce its departure, with a *step down*: the op with which
+ * a key gives up its own role. In a store that still has the format of an early release, a reader cannot write that. So
+ * it sends a signed *notice*, and a member writes it. This feature also writes the notices of other readers.
  *
  * The stage follows from the saved `Leaving`, the log and the sessions, so a departure continues after a restart. The
  * node calls `advance` whenever one of those may have changed.
+ *
+ * Members do not send a removed node its revocation. They only *refuse* its sessions, without proof. A refusal is
+ * *disputed* while a peer that is trusted as much still syncs with this node; see `RemovalClaims`.
  */
 import {
   advice,
@@ -49,6 +53,7 @@ export interface DeparturesOptions extends MemberPorts {
   readonly random: Random;
   readonly signer: Signer;
   readonly stores: Stores;
+  /** Makes sure that others hold this node's writes and files before it gives up a copy. */
   readonly copyGuard: CopyGuard;
   /** Deletes this node's copy of a store that it has left. */
   readonly lifecycle: { delete(entry: Entry, how: { force: boolean }): Promise<void> };
@@ -57,6 +62,7 @@ export interface DeparturesOptions extends MemberPorts {
 
 interface LeaveOptions {
   readonly signal?: AbortSignal | undefined;
+  /** Makes the step down tell admins that the person is deleting their account. */
   readonly deletesAccount?: true | undefined;
 }
 
@@ -128,7 +134,8 @@ export class Departures implements NodeFeature {
     const aborted = new Promise((resolve) => signal.addEventListener("abort", resolve));
     const isDue = (): boolean => this.#leaving(root)?.leftMs === undefined && !signal.aborted;
     // A hand-over may fail once, so any sync may be followed by the step down. Only a further sync delivers that, and
-    // the caller may delete this copy as soon as the wait ends. So a peer that answers is asked again until it confirms.
+    // the caller may delete this copy as soon as the wait ends. So a peer that answers is asked again until it
+    // confirms.
     const syncWith = async (store: Store, peer: PubKey): Promise<void> => {
       for (let count = 1; count <= LEAVE_SYNCS_MAX; count++) {
         const { kind } = await syncWithPeer(store, peer, { clock, connector, signal });
@@ -210,14 +217,15 @@ export class Departures implements NodeFeature {
     // `isSame` says that a session has found the same writes on both sides.
     const isInSync = connector.sessions(root).some(({ isSame }) => isSame);
     if (leftMs !== undefined) {
-      // A node that was removed before it could announce anything has no step down that a readmission would lift. It
-      // knows that it is back because members sync with it again, and none refuses it.
+      // A node that was removed before it could announce anything has no step down, so the test above misses its
+      // return. It knows that it is back because members sync with it again, and none refuses it.
       if (isMember && isInSync && !this.#claims.isRefused(root)) return { kind: "staying" };
       return { kind: "left", isCopyDue: isHandedOver && clock.now() - leftMs >= LEFT_KEEP_MS };
     }
 
-    // A member that has the same writes has the step down. One that refuses this node has it too, has written its notice,
-    // or has removed it. A disputed refusal shows none of that, because it may be a lie, or older than a readmission.
+    // A member that is in sync has the step down. A member that refuses this node knows that it is out: by the step
+    // down, by its notice, or by a removal. A disputed refusal shows none of that, because it may be a lie, or older
+    // than a readmission.
     const isConfirmed = (isAnnounced && isInSync) || this.#claims.isShutOut(root);
     if (isConfirmed) return { kind: "confirmed" };
     if (!isMember) return { kind: "announced" };
@@ -225,7 +233,7 @@ export class Departures implements NodeFeature {
   }
 
   /**
-   * Writes the step down. A reader can do that only in a root with people, where it may write about its own keys.
+   * Writes the step down. A reader can do that only if the root has the present format, which `hasPeople` says.
    * Otherwise it sends its notice to all members that are connected, again at each call until one has written it.
    */
   async #announce(root: Store, { nonce, isHandedOver, deletesAccount }: Leaving): Promise<void> {
@@ -238,7 +246,7 @@ export class Departures implements NodeFeature {
         ...(deletesAccount && { deletesAccount }),
       });
 
-    // A peer gets nothing until its hello has shown that it is new enough.
+    // `software` is set once the peer's first message has shown that its release is new enough for a notice.
     const { signature } = signNotice(signer, root.genesisHash, nonce);
     for (const session of connector.sessions(root))
       if (session.software !== undefined) session.send({ oneofKind: "leave", leave: { nonce, signature } });
@@ -322,7 +330,8 @@ export class Departures implements NodeFeature {
 
   /**
    * Warns while this node is leaving or removed. A node that has left needs no warning, because the user has asked for
-   * that. Replies show this for any store of the family, and `findings` only once, for the root.
+   * that. Replies show this for the root and each child. `findings`, which a store's status shows, has it only for the
+   * root.
    */
   warnings(store: Store): Reason[] {
     const { catalog, clock } = this.#options;
@@ -373,7 +382,9 @@ export class Departures implements NodeFeature {
     };
   }
 
-  /** Says why this node is out of a store, unless it is a member, is still leaving, or has reason to doubt its removal. */
+  /**
+   * Says why this node is out of a store, unless it is a member, is still leaving, or has reason to doubt its removal.
+   */
   whyOut(store: Store): string | undefined {
     const state = this.stateOf(store);
     return state?.kind === "leaving" || state?.isDisputed === true ? undefined : state?.text;
@@ -386,12 +397,15 @@ export class Departures implements NodeFeature {
     throw new LatticeError("permission-denied", coded("removed", {}, text));
   }
 
-  /** See `RemovalClaims.isShutOutByOthers`. */
+  /** Whether a peer that is not a device of this node's person refuses it, and nobody disputes that. */
   isShutOutByOthers(root: Store): boolean {
     return this.#claims.isShutOutByOthers(root);
   }
 
-  /** See `RemovalClaims.mayContest`. */
+  /**
+   * Whether this node may remove `target` although it is refused. An owner may remove the refuser, which could be
+   * lying.
+   */
   mayContest(root: Store, target: PubKey): boolean {
     return this.#claims.mayContest(root, target);
   }
@@ -404,7 +418,9 @@ export class Departures implements NodeFeature {
     return this.#claims.save(session.store, session);
   }
 
-  /** A readmission can arrive through a peer whose word alone would not end the saved claim. */
+  /**
+   * A saved refusal ends with a readmission. That can arrive through a peer that is not trusted enough to dispute it.
+   */
   onSystemChanged(store: Store): Promise<void> | undefined {
     return this.#options.catalog.entryOf(store)?.row.removal ? this.#claims.save(store) : undefined;
   }
@@ -421,24 +437,27 @@ export class Departures implements NodeFeature {
     const entry = catalog.entryOf(root);
     assert(entry !== undefined && root.parent === undefined, "a node leaves only a root that it has");
     await stores.putRow(root, { ...entry.row, leaving, stayedMs });
-    // A node that has handed over withdraws its receipts, so that members no longer count on its copy. One that stays
-    // after all states them again.
+    // *Receipts* tell members which writes this node holds. A node that has handed over withdraws them, so that nobody
+    // counts on its copy. One that stays after all states them again.
     receipts.announce([root, ...catalog.below(root)]);
   }
 }
 
 /** The refusal for a node that wants to leave a store which it is out of. */
 export function notAMember(): LatticeError {
-  const text = reason`this node is not a member: ${advice("delete-copy", "deleting the store")} removes its copy`;
+  const text = reason`this node is not a member: ${advice("delete-store", "delete the store")} to remove its copy`;
   return new LatticeError("failed-precondition", text);
 }
 
-/** Whether the log has the member's step down with this nonce, even if that is void because no other owner was left. */
+/**
+ * Whether the log has the member's step down with this nonce, even if that is *void*, or without effect, because no
+ * other owner was left.
+ */
 function hasStepDown({ system, roster }: Store, member: PubKey, nonce: Uint8Array): boolean {
   const name = revocationName(member, nonce);
   if (includesBytes(system.standingOf(member)?.revocations ?? [], name)) return true;
 
-  // The standing lists only the steps down that count. A void one leaves its author an owner.
+  // `standingOf` lists only the steps down that count. A void one leaves its author an owner.
   if (!roster.can(member, "own")) return false;
   for (const { author, op: systemOp } of system.ops()) {
     const { op } = systemOp;

@@ -1,9 +1,11 @@
 /**
- * Makes another person, the *heir*, the only owner of a root store (people.md §5).
+ * Makes another person, the *heir*, the only owner of a *root*, the store that lists a team's members (people.md §5). A
+ * *person* is a group of keys: devices, invites, and the recovery keys that its phrases open.
  *
- * Among owners, the earlier grant ranks higher. So a promotion alone would leave the heir below all present owners, and
- * any of them could remove it. A hand-over therefore also lowers every other owner key to admin. The *actor*, which
- * signs the ops, must outrank them all. It is this node or the recovery key of its person, and it steps down last.
+ * Among owners, the one that got the role earlier *outranks* the others, and may revoke them. So a promotion alone
+ * would leave the heir below all present owners, and any of them could remove it. A hand-over therefore also lowers
+ * every other owner key to admin. The *actor*, which signs the ops, must outrank them all. It is this node or the
+ * recovery key of its person, and it *steps down* last: it lowers its own role to admin.
  */
 import {
   equalBytes,
@@ -53,8 +55,8 @@ export async function handOver(
       `${system.memberName(unconfirmed) || "a device"} cannot become an owner yet: wait until the device that has added it has synced, or remove it`,
     );
 
-  // Invites are closed and not lowered: the revoker closes those of the targets, and `closeOwnerInvites` those of the
-  // actor.
+  // An invite cannot get a lower role, so it is *closed*: revoked for all further uses. The revoker closes the invites
+  // of the lowered keys, its *targets*, and `closeOwnerInvites` those of the actor.
   const isOtherOwner = (key: PubKey): boolean =>
     roster.can(key, "own") && !isInvite(system, key) && !includesBytes([actor.key, ...heirs], key);
   // A revocation can reveal an owner key that a thief has hidden. So the revoker calls this again after it has written.
@@ -68,8 +70,8 @@ export async function handOver(
   await grantRole(root, promoted, { ...granting, isDryRun: true });
   const revoked = await revoker.revoke(root, { ...lowering, isDryRun: true });
   const devices = devicesAmong(root, [...promoted, ...lowering.targets, actor.key]);
-  // Every hand-over gets this warning. Nobody can revoke the store's first key, so it can only step down. A step down
-  // has no cut, so that key can still write as an owner with an earlier date.
+  // Every hand-over gets this warning. Nobody can revoke the store's first key, so it can only step down. Unlike a
+  // revocation, that goes by dates alone. So the key can still write as an owner with a false, earlier date.
   const warnings = [
     "modified software can undo this with the key or the phrase that has created the store: if that is in hostile hands, copy the store",
   ];

@@ -4,20 +4,25 @@
  * A revocation's *cut* names the member's last writes that count. One that the member made earlier, but had not yet
  * sent to the revoker, is *missed*, and has no effect. Cuts of one revocation add up, so this writes a further one into
  * each store with such writes. The member itself stays revoked.
+ *
+ * Say Ben writes offline on Monday, and Ann removes him on Tuesday. When Monday's writes reach her, she can keep them.
+ * The stores are the *root*, which lists the members, and its children.
  */
 import { assertEffect, writeCut, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
-import { equalBytes, LatticeError, type Clock, type PubKey } from "@lattice/model";
+import { equalBytes, LatticeError, type Clock, type PubKey, type Reason } from "@lattice/model";
 import { nameInTeam } from "../../../stores/children/data-child-name.ts";
 import { assertMigrated } from "../people/migration/assert-migrated.ts";
 import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import { includesBytes } from "./key-checks.ts";
 import { missedWrites, type MissedWrites } from "./missed-writes.ts";
+import { keylessWarnings, keylessWrites } from "./preview/keyless-writes.ts";
 
 /** A time that is later than any write, and still fits the 48 bits of a timestamp. */
 const END_OF_TIME_MS = 2 ** 47;
 
 export interface KeepRequest {
+  /** The revoked devices whose writes are kept. */
   readonly devices: readonly PubKey[];
   /** Keeps the writes that are dated before this. Default: the time of the revocation. */
   readonly untilMs?: number | undefined;
@@ -27,6 +32,8 @@ export interface KeepRequest {
 export interface Kept {
   /** The stores with cut writes of the devices. `cutCount` of those writes are dated too late, and stay cut. */
   readonly stores: readonly { store: Store; name: string; keptCount: number; cutCount: number }[];
+  /** These name the kept writes that nobody can read, which `keptCount` leaves out. */
+  readonly warnings: Reason[];
 }
 
 interface KeepPorts {
@@ -53,19 +60,26 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
     missedWrites(store, root.system, limitMs).filter(
       ({ member }) => !equalBytes(member, root.author) && includesBytes(devices, member),
     );
-  const countOf = (all: readonly MissedWrites[]): number => all.reduce((sum, { count }) => sum + count, 0);
+  const countOf = (all: readonly MissedWrites[]): number => all.reduce((sum, { ids }) => sum + ids.length, 0);
+  // A write is *keyless* if only its revoked author has the encryption key, so that nobody else can read it.
+  const keyless = (
+    await Promise.all(stores.map((store) => keylessWrites(store, missedIn(store, untilMs))))
+  ).flat();
 
   const counts = stores.flatMap((store) => {
-    const keptCount = countOf(missedIn(store, untilMs));
+    const missedCount = countOf(missedIn(store, untilMs));
+    const keptCount = missedCount - keyless.filter((write) => write.store === store).length;
     // Without a limit of time, all cut writes of the devices count as missed.
     const allCount = countOf(missedIn(store, END_OF_TIME_MS));
     const name = nameInTeam(catalog, catalog.entryOf(store)!);
-    return allCount === 0 ? [] : { store, name, keptCount, cutCount: allCount - keptCount };
+    return allCount === 0 ? [] : { store, name, keptCount, cutCount: allCount - missedCount };
   });
-  const due = counts.filter(({ keptCount }) => keptCount > 0).map(({ store }) => store);
+  const kept = { stores: counts, warnings: keylessWarnings(root, keyless) };
+  if (isDryRun === true) return kept;
 
-  if (isDryRun === true) return { stores: counts };
-
+  // A cut keeps all writes of its member up to the last one, so it cannot skip those that are keyless.
+  const due = stores.filter((store) => missedIn(store, untilMs).length > 0);
+  // A root in the format of an earlier release cannot take a further cut, so this throws before anything is written.
   if (due.includes(root)) assertMigrated(root);
   for (const store of due) {
     for (const { member, cuts } of missedIn(store, untilMs))
@@ -76,5 +90,5 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
     // The kept writes show only when the state has applied them.
     await store.state?.rebuilt();
   }
-  return { stores: counts };
+  return kept;
 }

@@ -9,25 +9,23 @@
 import type { Store } from "@lattice/kernel";
 import { isWithinCut, PoisonReason, tipsBefore } from "@lattice/kernel/internal";
 import { bytesKey, compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
-import { Role, tipsOfWrites, type SystemState } from "@lattice/systemstore";
+import { Role, type SystemState } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../../limits.ts";
-import { endedTerms, revocationsIn, type EndedTerm } from "./revocations.ts";
+import { cutsOf, endedTerms, revocationsIn, type Cut, type EndedTerm } from "./revocations.ts";
 
 /** The missed writes of one device in one store. */
 export interface MissedWrites {
   readonly member: PubKey;
-  readonly count: number;
-  /** When the last one has arrived here. */
+  readonly ids: readonly IntentionId[];
+  /** When the last one arrived on this node. */
   readonly arrivedMs: number;
   /** The cuts that would keep them. */
   readonly cuts: readonly Cut[];
 }
 
-interface Cut {
-  /** The name of the revocation. */
-  readonly revocation: Uint8Array;
-  /** The last writes that stay. */
-  readonly tips: IntentionId[];
+interface Arrival {
+  readonly id: IntentionId;
+  readonly atMs: number;
 }
 
 /** One loss of a role: the revocations that have caused it, and the time before which writes should have that role. */
@@ -43,8 +41,8 @@ interface Cached {
 const cache = new WeakMap<Store, Cached>();
 
 /**
- * The missed writes that have arrived lately, so that an admin may still want them. `members` is the system table
- * of the root.
+ * The missed writes that have arrived lately, so that an admin may still want them. `members` is the table of members,
+ * which a child store shares with its root.
  */
 export function recentlyMissed(store: Store, members: SystemState, nowMs: number): MissedWrites[] {
   const version = store.state?.cutWrites()?.version;
@@ -67,7 +65,7 @@ export function missedWrites(store: Store, members: SystemState, untilMs?: numbe
   const termsByMember = Map.groupBy(ended, ({ member }) => bytesKey(member));
 
   return [...termsByMember.values()].flatMap((terms) => {
-    const arrivalById = new Map<string, number>();
+    const arrivalById = new Map<string, Arrival>();
     // If several stages need a cut for one revocation, the last one wins. The stages of a grant come in the order of
     // their limits, so the last cut keeps the most.
     const cutByRevocation = new Map<string, Cut>();
@@ -76,11 +74,11 @@ export function missedWrites(store: Store, members: SystemState, untilMs?: numbe
         cutByRevocation.set(bytesKey(cut.revocation), cut);
     if (arrivalById.size === 0) return [];
 
-    const arrivedMs = arrivalById.values().reduce((latest, each) => Math.max(latest, each));
+    const arrivals = [...arrivalById.values()];
     return {
       member: terms[0]!.member,
-      count: arrivalById.size,
-      arrivedMs,
+      ids: arrivals.map(({ id }) => id),
+      arrivedMs: arrivals.reduce((latest, { atMs }) => Math.max(latest, atMs), 0),
       cuts: [...cutByRevocation.values()],
     };
   });
@@ -107,27 +105,20 @@ function stagesOf(ended: EndedTerm, untilMs: number | undefined): Stage[] {
 }
 
 /** Returns the cuts that would keep the missed writes of a stage, and adds those writes to `arrivalById`. */
-function cutsFor(
-  store: Store,
-  { member, term, revocations, limitMs }: Stage,
-  arrivalById: Map<string, number>,
-): Cut[] {
-  const { history, state, system, parent } = store;
-  // In a root, the cut is a part of the revocation. A child has its own cut, and loses no write until it gets that.
-  // `tipsOfWrites` includes the tips that further cuts have added.
-  const presentCuts = revocations.flatMap(({ name }) => {
-    const cut = parent
-      ? system.cutOf(name)
-      : term.revocations.find((each) => equalBytes(each.name, name))!.cut;
-    return cut ? { revocation: name, tips: tipsOfWrites(cut) as IntentionId[] } : [];
-  });
+function cutsFor(store: Store, stage: Stage, arrivalById: Map<string, Arrival>): Cut[] {
+  const { history, state } = store;
+  const { member, term, limitMs } = stage;
+  const presentCuts = cutsOf(store, stage);
   const cutsAgainst = (id: IntentionId): Cut[] =>
     presentCuts.filter(({ tips }) => !isWithinCut(store, id, tips));
-  // A readmission covers only later writes, so no cut of this grant can keep an earlier one. Ids sort by time.
+  // `isReturn` marks a readmission. That covers only later writes, so no cut of this grant can keep an earlier one. Ids
+  // sort by time.
   const isBeforeReturn = (id: IntentionId): boolean => term.isReturn && compareBytes(id, term.id) < 0;
 
-  // A member has several tips if it has forked. Each branch is followed back to a write that all cuts keep, or to the
-  // genesis, whose `seq` is 0. `history.local` has all that this node holds, with the time at which each write arrived.
+  // A *tip* is the member's last write before the limit. It has several if it has *forked*: it has continued its writes
+  // in two ways, as after a restored backup. Each branch is followed back to a write that all cuts keep, or to the
+  // store's first write, whose `seq` is 0. `history.local` has all that this node holds, with the time at which each
+  // write arrived.
   const tips: IntentionId[] = [];
   for (const tip of tipsBefore(store, member, limitMs)) {
     let hasMissedWrite = false;
@@ -135,10 +126,10 @@ function cutsFor(
     while (write?.intention.seq) {
       const { id, storePrev } = write.intention;
       if (cutsAgainst(id).length === 0 || isBeforeReturn(id)) break;
-      // A write beyond these cuts may still count under another grant, or have no effect for another reason. It is then
-      // not missed.
+      // `poisonReason` says why a write has no effect. One beyond these cuts may still count under another grant, or
+      // have no effect for another reason. It is then not missed.
       if (state?.poisonReason(id) === PoisonReason.cut) {
-        arrivalById.set(bytesKey(id), write.wallMs);
+        arrivalById.set(bytesKey(id), { id, atMs: write.wallMs });
         hasMissedWrite = true;
       }
       write = history.local.get(storePrev);
@@ -146,8 +137,8 @@ function cutsFor(
     if (hasMissedWrite) tips.push(tip.intention.id);
   }
 
-  // A write counts only if it lies within every cut. So each cut that leaves out one of the tips is extended to all of
-  // them.
+  // With several revocations, a write counts only if it lies within the cut of each. So each cut that leaves out one of
+  // the tips is extended to all of them.
   const tooShort = new Set(tips.flatMap(cutsAgainst));
   return Array.from(tooShort, ({ revocation }) => ({ revocation, tips }));
 }

@@ -1,16 +1,16 @@
 /**
- * Keeps the removal of a device from taking along a phrase that its user may depend on (accounts.md).
+ * Keeps the removal of a device from taking along a recovery phrase that its user may depend on (accounts.md).
  *
- * A user who has lost their phrase makes a *newer* one on one device. That phrase goes with the device, and so do all
- * devices that were recovered with it. That is right after a theft, and otherwise locks the user out. Their other
- * devices cannot tell which it is, but the user's phrase can: the owner of a stolen device still has the earlier one.
+ * Say Ben loses his phrase, and makes a *newer* one on his phone. Removing the phone also removes that phrase, and all
+ * devices that were recovered with it. That would lock Ben out. But if a thief has made the newer phrase, it must go.
+ * Ben's laptop cannot tell the two cases apart, so it asks for the earlier phrase. Ben still has that after a theft.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { teamName } from "../../../stores/store-name.ts";
 
-/** The advice for a user whose own phrase the newer one is. */
+/** The advice for a user who has made the newer phrase: switch this device to it. */
 export const FOLLOW_PHRASE = advice(
   "bring-teams",
   "recover here with it, and bring the teams along",
@@ -25,7 +25,9 @@ export function takesNewerPhrase(root: Store, devices: readonly PubKey[]): Reaso
   return coded("newer-phrase", { team: teamName(root), device }, text);
 }
 
-/** Turns that warning into a refusal. `alternative` continues its advice. */
+/**
+ * Throws if `warnings` has the one of `takesNewerPhrase`. `alternative` is a further way out, which ends the message.
+ */
 export function assertKeepsNewerPhrase(warnings: readonly Reason[], alternative: Reason = ""): void {
   const warning = warnings.find((each) => codeIn(each)?.code === "newer-phrase");
   if (warning === undefined) return;

@@ -5,7 +5,8 @@
  * together, each with a new grant. But a key can also be out because its admission is *cut*: it lies beyond the last op
  * that a revocation of the admitter has kept. There are two such cases:
  *
- * - It has joined with an invite, or *ticket*, whose closing had not seen it. A further closing then keeps that use.
+ * - It has joined with an invite, or *ticket*, whose *closing* had not seen that use. A closing is the revocation that
+ *   ends a ticket, and lists the uses that count. A further closing then keeps that use.
  * - A revoked key has added it as a device. It returns to that person, or becomes a person of its own if a stranger
  *   could be behind it.
  */
@@ -28,10 +29,13 @@ import { ownActor } from "../people/actor.ts";
 import { isUnconfirmed } from "../people/grants.ts";
 import { keysToReadmit } from "../people/has-gone-alone.ts";
 import { closingThatKeeps, cutUseOf, lacksOwnClosing } from "../people/tickets.ts";
-import { includesBytes, isAdminOf, isInvite } from "./key-checks.ts";
+import { grantsOf, includesBytes, isAdminOf, isInvite } from "./key-checks.ts";
 import { grantRole, isOwnPerson, roleOfPerson, type RoleOutcome } from "./role-steps.ts";
 
-/** The default role is the present one of the member's person, or else the last one that the member was granted. */
+/**
+ * `root` is the store that lists the members. The default role is the present one of the member's person, or else the
+ * last one that the member was granted.
+ */
 export async function readmit(
   root: Store,
   member: PubKey,
@@ -47,8 +51,8 @@ export async function readmit(
   const isBack = await keepUse(root, member, { role, random });
   if (isBack) return { from: Role.UNSPECIFIED, to: roster.roleOf(member), devices: [member] };
 
-  // A device whose admission is cut is in no person now. Its consent, if that can be trusted, names the person to which
-  // it returns, and whose role it gets.
+  // A device whose admission is cut is in no person now. Its *consent* is its signed agreement to belong to one. If
+  // that can be trusted, the device returns to that person, and gets its role.
   const cut = cutDeviceOf(system, member);
   const consent = cut?.consent;
   const person = (consent?.person as PubKey | undefined) ?? member;
@@ -80,27 +84,24 @@ export async function readmit(
     warnings.push(
       `${system.memberName(member) || "the device"} returns as a person of its own: it stays if you remove the person that had added it`,
     );
+  // includesBytes(system.recoveryKeys => A person's recovery phrase opens its recovery key, so the phrase works again
+  // once that key is back.
   if (keys.some((key) => includesBytes(system.recoveryKeys(), key)))
     warnings.push(
       coded(
         "phrase-works-again",
         { member: system.personName(member) },
-        "the old recovery phrase works again: if it has leaked, remove the person, and send an invite for a new phrase",
+        "the old recovery phrase works again, unless the person has deleted their account since they went: if they have, or if it has leaked, remove them, and send an invite for a new phrase",
       ),
     );
 
   const devices = granted.filter((key) => !isOut(key));
-  return {
-    from: Role.UNSPECIFIED,
-    to,
-    devices,
-    ...(warnings.length > 0 && { warnings }),
-  };
+  return { from: Role.UNSPECIFIED, to, devices, ...(warnings.length > 0 && { warnings }) };
 }
 
 /**
  * If the closing of a ticket has cut the member's use of it, writes another closing that names that use. Unlike a new
- * grant, that brings the newcomer back with all its writes. Returns whether the member is back.
+ * grant, that brings the member back with all its writes. Returns whether the member is back.
  */
 async function keepUse(
   root: Store,
@@ -112,13 +113,13 @@ async function keepUse(
   if (use === undefined) return false;
 
   const ticket = defined(system.inviteTermOf(use.ticket), "a ticket has a grant");
-  // A use gives only the ticket's role, and only a key that outranks the ticket can close it. Otherwise the caller
+  // A use gives only the ticket's role, and only a key that ranks above the ticket can close it. Otherwise the caller
   // writes a new grant.
   const wantsOtherRole = role !== undefined && role !== ticket.role;
   if (wantsOtherRole || !mayEndGrant(system, author, use.ticket, ticket)) return false;
 
-  // A ticket with a `person` adds a device to it. If that person has closed the ticket, the closings of others do not
-  // count, so none is written.
+  // A ticket with a `person` adds a device to that person. Once they have closed it, the closings of others do not
+  // count. So this node writes one only if it belongs to that person, or if they have not closed the ticket yet.
   const wouldCount =
     ticket.person === undefined || isOwnPerson(root, use.ticket) || lacksOwnClosing(system, ticket);
   if (wouldCount) await ownActor(root).write(closingThatKeeps(root, use.ticket, { ids: [use.id], random }));
@@ -141,12 +142,14 @@ function cutDeviceOf(system: SystemState, key: PubKey): CutDevice | undefined {
   const person = consent.person as PubKey;
   const isByInvite = isInvite(system, author);
 
-  // At level 3, an invite is the first key of its user's person. So this key is a newcomer, and not an added device.
+  // An invite of an early release (people.md §6) is the first key of its user's person. So this key has joined as a new
+  // person, and is not an added device.
   if (isByInvite && equalBytes(author, person)) return undefined;
-  // The user of a ticket is a newcomer too if it is its own person. Otherwise no key of the person has vouched for it.
+  // The user of a ticket is not an added device either if it is its own person. Otherwise it may be a stranger who has
+  // seen the token, so its consent is not used.
   if (system.isTicket(author)) return equalBytes(person, key) ? undefined : { consent: undefined };
 
-  // Here the author is a device, a recovery key, or an invite of level 3 for a device. If such an invite still has a
+  // Here the author is a device, a recovery key, or such an early invite for a device. If such an invite still has a
   // grant, only its closing can have cut this use. Anybody who has seen the token could have used a closed invite, or
   // one that another device has used too.
   const mayBeStranger = isByInvite && (hasGrant(system, author) || admissionCountOf(system, author) > 1);
@@ -171,7 +174,7 @@ function isKeyOf(system: SystemState, key: PubKey, person: PubKey): boolean {
 
 /** Whether any admission of the key counts, even if it was revoked later. */
 function hasGrant(system: SystemState, key: PubKey): boolean {
-  return (system.standingOf(key)?.terms.length ?? 0) > 0;
+  return grantsOf(system, key).length > 0;
 }
 
 function admissionCountOf(system: SystemState, author: PubKey): number {

@@ -2,8 +2,12 @@
  * Decides whether to believe a peer that refuses this node as removed (weaver.md §7). Service.
  *
  * Members send a removed node nothing more, not even its revocation. So it learns of its removal only from a refusal,
- * which is a *claim* without proof. A peer that still syncs with this node *disputes* the claim, unless its word counts
- * for less than the refuser's: the devices of a removed person all lack the revocation, and go on syncing with each other.
+ * which is a *claim* without proof. The refuser is its *source*. A peer that still syncs with this node *disputes* the
+ * claim, unless it is trusted less than the source.
+ *
+ * Say Ann removes Ben. His laptop and phone both lack the revocation, and go on syncing with each other. That must not
+ * dispute Ann's refusal. So admins and *keepers*, the team's servers, are trusted most, then other members, and this
+ * node's own person least. `root` is the store that lists the members.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, type PubKey } from "@lattice/model";
@@ -19,6 +23,7 @@ interface RemovalClaimsOptions extends Pick<MemberPorts, "catalog" | "connector"
 }
 
 interface RemovalClaim {
+  /** The reason that the source has given, for the user. */
   readonly text: string;
   /** Undefined if a release before 0.6 has saved the claim. */
   readonly source: RemovalSource | undefined;
@@ -31,7 +36,7 @@ export class RemovalClaims {
     this.#options = options;
   }
 
-  /** The claim whose source counts most, among the present ones and the saved one. */
+  /** The claim whose source is trusted most, among the present ones and the saved one. */
   strongest(root: Store): RemovalClaim | undefined {
     const trustOf = ({ source }: RemovalClaim): number =>
       this.#options.membership.trustIn(root, source?.peer);
@@ -56,8 +61,8 @@ export class RemovalClaims {
   }
 
   /**
-   * Whether this node may remove `target` although it believes a claim. An owner may remove the other person or the keeper
-   * that makes one, or a single liar could lock all owners out.
+   * Whether this node may remove `target` although it believes a claim. An owner may remove the source of a claim,
+   * unless that is its own person. Otherwise a single liar could lock all owners out.
    */
   mayContest(root: Store, target: PubKey): boolean {
     const { system, roster, author } = root;
@@ -65,6 +70,7 @@ export class RemovalClaims {
     return this.#all(root).some(({ source }) => source && isSamePerson(system, source.peer, target));
   }
 
+  /** A session is *live* once it has caught up, which shows that its peer accepts this node. */
   isDisputed(root: Store, { source }: RemovalClaim): boolean {
     const { connector, membership } = this.#options;
     return connector
@@ -82,11 +88,15 @@ export class RemovalClaims {
     const isBelieved =
       claim && !this.isDisputed(root, claim) && !(session && this.#hasDisputed(session, claim));
     const { text, source } = isBelieved === true ? claim : {};
+    // `grantCount` is how often this node had been given a role at the refusal. A higher count shows a readmission.
     if (text !== row.removal || source?.grantCount !== row.removalSource?.grantCount)
       await stores.putRow(root, { ...row, removal: text, removalSource: source });
   }
 
-  /** A session that had caught up shows that its peer has accepted this node, unless it has ended with a refusal. */
+  /**
+   * `isDisputed` sees only running sessions, and this one may have just ended. One that had caught up shows that its
+   * peer has accepted this node, unless it has ended with a refusal.
+   */
   #hasDisputed({ store, peer, isLive }: SyncSession, { source }: RemovalClaim): boolean {
     const hasRefused = this.#present(store).some((claim) => equalBytes(claim.source.peer, peer));
     return (
@@ -109,8 +119,8 @@ export class RemovalClaims {
   }
 
   /**
-   * The saved claim ends if it is disputed or void, or if this node has been admitted again since. It also ends if no peer is
-   * left, because no session could then dispute it.
+   * The saved claim ends if it is disputed or void, or if this node has been admitted again since. It also ends if no
+   * peer is left, because no session could then dispute it.
    */
   #saved(root: Store): RemovalClaim[] {
     const { catalog, membership } = this.#options;

@@ -1,22 +1,32 @@
 /**
- * Reads the revocations of devices from a root's system table, for all features that must react to one (weaver.md §7).
+ * Reads the revocations of devices for all features that must react to one (weaver.md §7). They are in the *system
+ * table* of the *root*: the store that lists the members, whose children share them.
  *
  * A revocation removes a member or lowers its role. It has a *cut*, which names the member's last writes that its
  * author has seen. It also has a *time*, which says what its author has meant: the writes before it stay, and the later
- * ones go. That is the time that the user has given, or else the moment of the revocation. If cut and time differ, a
- * node warns.
+ * ones go. That is the time that the user has given, or else the moment of the revocation. The two can differ, as when
+ * Ben has written offline before Ann removed him. Admins are then warned.
  *
- * The table calls a grant of a role a `Term`, and lists under it the revocations that end it. A revocation's *name*
- * identifies it in child stores too. A step down is listed in the same way, but has no cut.
+ * The table calls a grant of a role a `Term`, and lists under it the revocations that end it. A *step down*, with which
+ * a key lowers its own role, is listed there too, but has no cut. A revocation's *name* identifies it in child stores
+ * too.
  */
 import type { Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
-import { bytesKey, compareBytes, hlcToMs, idTimestamp, type IntentionId, type PubKey } from "@lattice/model";
+import {
+  bytesKey,
+  compareBytes,
+  equalBytes,
+  hlcToMs,
+  idTimestamp,
+  type IntentionId,
+  type PubKey,
+} from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { isOfDevice, mayWrite, type Role, type SystemState } from "@lattice/systemstore";
+import { isOfDevice, mayWrite, tipsOfWrites, type Role, type SystemState } from "@lattice/systemstore";
 import { isInvite } from "./key-checks.ts";
 
-/** A revocation by another member that counts. */
+/** A revocation that has effect, and that is not a step down. */
 export interface Revocation {
   readonly id: IntentionId;
   readonly name: Uint8Array;
@@ -39,10 +49,21 @@ export interface EndedTerm {
   readonly revocations: readonly Revocation[];
 }
 
+/** The cut of one revocation in one store. */
+export interface Cut {
+  /** The name of the revocation. */
+  readonly revocation: Uint8Array;
+  /** The last writes that stay. */
+  readonly tips: IntentionId[];
+}
+
 /** The cache is keyed by the list of members, because each change of the system table makes a new list. */
 const cache = new WeakMap<readonly PubKey[], ReadonlyMap<string, Revocation>>();
 
-/** Returns them by the `bytesKey` of their names. The map is the same object until the system table changes. */
+/**
+ * `members` is the root's system table. Returns its revocations by the `bytesKey` of their names. The map is the same
+ * object until the system table changes.
+ */
 export function revocationsIn(members: SystemState): ReadonlyMap<string, Revocation> {
   const version = members.memberKeys();
   // *Level ops* are the system ops that release 0.1 did not know. A store without them has no revocations, so its rows
@@ -72,10 +93,22 @@ export function endedTerms(members: SystemState, { withLowered = false } = {}): 
   );
 }
 
+/** The last writes that stay under a grant, for each of its revocations that has a cut in this store. */
+export function cutsOf({ system, parent }: Store, { term, revocations }: EndedTerm): Cut[] {
+  return revocations.flatMap(({ name }) => {
+    // In a root, the cut is a part of the revocation. A child has its own cut, and loses no write until it gets that.
+    const cut = parent
+      ? system.cutOf(name)
+      : term.revocations.find((each) => equalBytes(each.name, name))?.cut;
+    return cut ? { revocation: name, tips: tipsOfWrites(cut) as IntentionId[] } : [];
+  });
+}
+
 /**
- * Finds the revocations because of which the first admission of a key does not count. They are against its admitter, or
- * against a key further up the line of admitters. An invite is a key too, and is *closed* by a revocation when it is
- * over. Such a closing is routine, so it is returned only if the inviter is out.
+ * Finds the revocations because of which the first admission of a key does not count. Say Ben admits Cara, who admits
+ * Dan. For Dan, those are the revocations of Cara that cut his admission, or else those of Ben that cut hers. An invite
+ * is a key too, and is *closed* by a revocation when it is over. Such a closing is routine, so it is returned only if
+ * the inviter is out.
  */
 export function admissionCuts(root: Store, key: PubKey): weaver.Revocation[] {
   const { system } = root;

@@ -1,50 +1,54 @@
 /**
- * Writes the revocations that remove keys from a root store, or lower their role (weaver.md §7, people.md §5). Service.
- * `RoleChanges` chooses those keys, the *targets*, and syncs first. `RevocationPlan` makes the ops.
+ * Writes the revocations that remove keys from a *root*, the store that lists a team's members, or lower their role
+ * (weaver.md §7, people.md §5). Service. `RoleChanges` chooses those keys, the *targets*, and syncs first. The
+ * decisions are in `rules/`.
  *
  * A member may still write while it has not heard of its revocation. So a revocation names a *cut*: the member's last
  * writes that count with the old role. The cut for the root is a part of the revocation, and each child store gets its
  * own. If this node cannot write a child's cut now, an admin's node adds it later; see `ChildCuts`.
  *
- * A person's keys are devices, invites and *recovery keys*, which a recovery phrase opens. A *step down* is a key's own op that lowers
- * its role, and has no cut. `Role.UNSPECIFIED` is no role at all, and a key's `terms` are its grants of a role.
+ * An invite is a key too, and those that a target could use end with it. *Closing* one revokes it, and cuts the uses
+ * that this node has not seen. *Withdrawing* one only makes members refuse it. A key *outranks* those that it may
+ * revoke. A *recovery key* is the one that a person's recovery phrase opens.
  */
 import { assertEffect, writeCut, type Store } from "@lattice/kernel";
 import type { Checkpoint } from "@lattice/kernel/internal/pruning";
 import { cutTipIds } from "@lattice/kernel/internal";
+import { equalBytes, LatticeError, reason, type PubKey, type Random, type Reason } from "@lattice/model";
 import {
-  assert,
-  equalBytes,
-  LatticeError,
-  reason,
-  type PubKey,
-  type Random,
-  type Reason,
-} from "@lattice/model";
-import { isOfDevice, keyInviteId, mayAdminister, Role } from "@lattice/systemstore";
+  isOfDevice,
+  keyInviteId,
+  mayAdminister,
+  NONCE_BYTES,
+  revocationName,
+  Role,
+} from "@lattice/systemstore";
 import type { Reach } from "../../../reach/reach.ts";
 import type { Connector } from "../../../sessions/connector.ts";
 import type { Actor } from "../people/actor.ts";
+import { withdrawalOf } from "../people/closings.ts";
 import { spareFounding } from "../people/spare-founding.ts";
-import { assertMayRevoke, type RankPorts } from "./assert-may-revoke.ts";
 import type { ChildCuts } from "./child-cuts.ts";
-import { includesBytes, isAdminOf, isDevice } from "./key-checks.ts";
+import { grantsOf, includesBytes, isAdminOf, isDevice } from "./key-checks.ts";
 import {
   assertNoEviction,
   cutErasures,
   cutWrites,
   evictedNames,
-  evictions,
   unseenWrites,
+  wouldEvict,
 } from "./preview/cut-warnings.ts";
 import { endingLinks } from "./preview/ending-links.ts";
 import { afterUndo, previewCut, type CutPreview, type PreviewPorts } from "./preview/preview-cut.ts";
 import { keysInTeam, strandedCircles } from "./preview/stranded-circles.ts";
 import { undoneChanges } from "./preview/undone-changes.ts";
 import { unseenJoins } from "./preview/unseen-joins.ts";
-import { RevocationPlan, type RevocationRequest } from "./revocation-plan.ts";
-import { plantedKeys } from "./revocation-targets.ts";
+import { revocableTargets, type RankPorts } from "./revocable-targets.ts";
+import { inviteClosingSteps, planRevocation, regrantSteps, revocationStep } from "./revocation-steps.ts";
 import { revocationsIn, timeOf, type Revocation } from "./revocations.ts";
+import { inviteEndingsOf } from "./rules/invite-endings.ts";
+import type { RevocationPlan, RevocationRequest } from "./rules/revocation-plan.ts";
+import { plantedKeys } from "./rules/revocation-targets.ts";
 import { seenWrites } from "./seen-writes.ts";
 
 export interface RevokerOptions extends PreviewPorts, RankPorts {
@@ -52,12 +56,15 @@ export interface RevokerOptions extends PreviewPorts, RankPorts {
   readonly connector: Connector;
   readonly reach: Reach;
   readonly childCuts: ChildCuts;
-  /** A checkpoint makes the writes that it covers final, even those that a revocation should cut. See `Pruning`. */
+  /**
+   * A *checkpoint* is an admin's op that replaces a child's old writes by a snapshot. That makes them final, even those
+   * that a revocation should cut. See `Pruning`.
+   */
   readonly pruning: {
     checkpoint(store: Store, name: Uint8Array | undefined): Checkpoint | undefined;
     /**
-     * Takes a child back to before such a checkpoint, if its archives allow that. `store` is a new object if it has
-     * gone back. `isSound` says that no checkpoint is in the way any more.
+     * Takes a child back to before such a checkpoint, if this node still has the replaced log. `store` is a new object
+     * if it has gone back. `isSound` says that no checkpoint is in the way any more.
      */
     undo(store: Store, signal?: AbortSignal): Promise<{ store: Store; isSound: boolean; lines: Reason[] }>;
   };
@@ -94,14 +101,18 @@ export class Revoker {
   async revoke(root: Store, given: Request): Promise<Revoked> {
     const { clock, connector } = this.#options;
     const { actor, sinceMs } = given;
-    const targets = this.#revocableTargets(root, given);
-    // The time may move later, so that the cut keeps the writes with which a target has created the store.
+    const hasGivenPhrase = given.phrase !== undefined;
+    const targets = revocableTargets(root, { ...given, actor: actor.key, hasGivenPhrase }, this.#options);
+    // `sinceMs` is the time from which the targets' writes are cut. It may move later, so that the cut keeps the writes
+    // with which a target has created the store.
     const request = { ...given, targets, sinceMs: spareFounding(root, targets, sinceMs) };
     if (sinceMs !== undefined && sinceMs > clock.now())
       throw new LatticeError("invalid-argument", "the time of a cut must be in the past");
 
     const outcome = this.#preview(root, request);
     if (request.isDryRun === true) return outcome;
+    // This throws if other people would lose their role, and the user has neither accepted that nor chosen to keep
+    // them.
     if (request.force !== true) assertNoEviction([outcome]);
 
     await this.#write(root, request);
@@ -114,49 +125,24 @@ export class Revoker {
     return await this.#undoCheckpoints(root, outcome, request);
   }
 
-  /**
-   * Returns the targets to revoke, and throws if the actor does not outrank one of them.
-   *
-   * A target that the actor does not outrank is skipped if it has no role any more, as long as the revocation still
-   * makes sense. In the removal of one device, that device (the first target) must remain. Otherwise any device must.
-   */
-  #revocableTargets(root: Store, request: Request): readonly PubKey[] {
-    const { system, roster } = root;
-    const actor = request.actor.key;
-    const rest = request.targets.filter((key) => !system.isFormerMember(key) || roster.mayRevoke(actor, key));
-    const isEnough =
-      request.isOfDevice === true
-        ? rest[0] === request.targets[0]
-        : rest.some((key) => isDevice(system, key));
-
-    // If too little is left, no target is skipped, so that the user gets the error about the rank.
-    const targets = isEnough ? rest : request.targets;
-    const hasGivenPhrase = request.phrase !== undefined;
-    assertMayRevoke(root, { actor, targets, hasGivenPhrase }, this.#options);
-    return targets;
-  }
-
   #preview(root: Store, request: Request): Revoked {
     const plan = planOf(root, request);
     const stores = [root, ...this.#readyChildren(root, plan, request)];
-    const cut = previewCut(stores, { ...request, plan }, this.#options);
-    return {
-      cut,
-      evicted: evictedNames(root, { cut, plan }),
-      warnings: this.#warnings(root, request, { plan, cut }),
-    };
+    const cut = previewCut(stores, plan, this.#options);
+    const evicted = evictedNames(root, { cut, plan });
+    return { cut, evicted, warnings: this.#warnings(root, request, { plan, cut, evicted }) };
   }
 
   #warnings(
     root: Store,
     request: Request,
-    { plan, cut }: { plan: RevocationPlan; cut: CutPreview },
+    { plan, cut, evicted }: { plan: RevocationPlan; cut: CutPreview; evicted: readonly string[] },
   ): Reason[] {
     const ports = this.#options;
     const { system } = root;
     const { targets, role, sinceMs } = request;
     const isDryRun = request.isDryRun === true;
-    // A caller that accepts evictions has shown the preview itself.
+    // To *evict* people is to cut their admission. A caller that accepts that has shown the preview itself.
     const isConfirmed = request.evictsAdmitted === true;
     // A repeated removal loses nothing, because the first one has cut the same writes.
     const isSameRemoval = (earlier: Revocation): boolean =>
@@ -170,23 +156,24 @@ export class Revoker {
     const isUnused = (invite: PubKey): boolean => system.invite(keyInviteId(invite))?.usedBy.length === 0;
 
     const warnings: Reason[] = [];
-    // Only a dry run predicts that an erasure is cut. A real run reports what `#undoCheckpoints` finds in each child.
+    // An *erasure* is a checkpoint that deletes a child's whole history. Only a dry run predicts that one is cut. A
+    // real run reports what `#undoCheckpoints` finds in each child.
     if (isDryRun) warnings.push(...cutErasures(root, plan, ports));
-    if (request.keepsAdmitted !== true && !isConfirmed)
-      warnings.push(...evictions(root, { cut, plan }, request));
+    if (evicted.length > 0 && request.keepsAdmitted !== true && !isConfirmed)
+      warnings.push(wouldEvict(evicted, request.force === true));
     warnings.push(...cutWrites(root, { cut, member, isDryRun }, ports));
     // Only a cut at an earlier time can undo changes of the members that this node has seen.
     if (sinceMs !== undefined) warnings.push(...undoneChanges(root, plan));
     if (role === Role.UNSPECIFIED) {
+      // A *circle* is a part of a team with its own encryption keys. This warns if only the targets can open its rows.
       const present = keysInTeam(system);
       const keys = targets.filter((key) => includesBytes(present, key));
       warnings.push(...strandedCircles(root, { keys, isDryRun, receipts: ports.receipts }));
-    } else if (targets[0] !== undefined) {
-      warnings.push(...endingLinks(root, plan, { member: targets[0], isDryRun, nowMs: ports.clock.now() }));
     }
+    warnings.push(...endingLinks(root, plan, { isDryRun, nowMs: ports.clock.now() }));
     // A target that stays an admin keeps its right to write, so its unseen writes are not at risk.
     if (!mayAdminister(role)) warnings.push(...unseenWrites(root, request, ports));
-    if (!request.isSynced && plan.invitesToClose().some(isUnused)) warnings.push(unseenJoins(root));
+    if (!request.isSynced && inviteEndingsOf(plan).toClose.some(isUnused)) warnings.push(unseenJoins(root));
     return warnings;
   }
 
@@ -206,15 +193,28 @@ export class Revoker {
     // An admin that adds a missing cut later needs the time of the revocation: `sinceMs`, or else `atMs`. It also needs
     // the target's writes that this node has seen in that child.
     const time = sinceMs === undefined && { atMs: BigInt(this.#timeAfter(root, targets)) };
-    const { grants, revocations, closings, names } = plan.steps(random, (member) => {
+    const nonces = targets.map(() => random.bytes(NONCE_BYTES));
+    const revocations = targets.map((member, at) => {
       // A member must not choose its own cut, so this node lists none of its own writes.
       const seen = equalBytes(member, root.author) ? undefined : seenWrites(unready, { member, sinceMs });
-      return { children: childrenOf(member).map(({ id }) => id), ...(seen && { seen }), ...time };
+      const children = childrenOf(member).map(({ id }) => id);
+      return revocationStep(root, plan, {
+        member,
+        nonce: nonces[at]!,
+        children,
+        ...(seen && { seen }),
+        ...time,
+      });
     });
-    assert(names.length === targets.length, "a plan has one revocation for each target");
-    const withdrawals = plan.withdrawals();
+    // A cut refers to its revocation by a name, because the id of an unsent op can change.
+    const names = nonces.map((nonce) => revocationName(actor.key, nonce));
+    // These give a role again to the keys that should stay although their admission is cut.
+    const grants = regrantSteps(plan);
+    const closings = inviteClosingSteps(root, plan, random);
+    // This node signs the withdrawals, whoever the actor is, because `inviteEndingsOf` has checked this node's right to
+    // that.
+    const withdrawals = inviteEndingsOf(plan).toWithdraw.map(withdrawalOf);
 
-    // A withdrawal makes members refuse an invite that is closed later. This node signs those, whoever the actor is.
     // The callbacks are `async` so that an error becomes a rejection. After a synchronous throw, nothing would await
     // the writes that are submitted already.
     const [ids] = await Promise.all([
@@ -228,12 +228,12 @@ export class Revoker {
     ]);
 
     // The actor may outrank a readmitted target's present grant, but not its earlier ones. The revocation then shows as
-    // void, although it works. So a void one is no error if it applies to the target's last grant, and the target is
-    // down to the new role.
+    // *void*, or without effect, although it works. So that is not an error if it applies to the target's last grant,
+    // and the target is down to the new role.
     const revocationIds = ids.slice(grants.length, grants.length + revocations.length);
     for (const [at, id] of revocationIds.entries()) {
       const member = targets[at]!;
-      const { revocations: ofLastGrant = [] } = system.standingOf(member)?.terms.at(-1) ?? {};
+      const { revocations: ofLastGrant = [] } = grantsOf(system, member).at(-1) ?? {};
       const isDone =
         ofLastGrant.some((each) => equalBytes(each.id, id)) && system.roleNow(member) <= request.role;
       if (!isDone) assertEffect(root, { id });
@@ -243,8 +243,8 @@ export class Revoker {
   /**
    * Closes the invites and revokes the keys that show only after the first revocations, until none is left.
    *
-   * A thief can backdate its own step down, so that a key or an invite that it has added has no effect, and does not
-   * show. But a cut overrides a step down, so the removal of that thief brings them into effect.
+   * A thief can backdate the op with which it gives up its own role, its step down. The keys and invites that it
+   * has added then have no effect, and do not show. But a cut overrides a step down, so they show after its removal.
    */
   async #revokeRevealed(root: Store, request: Request): Promise<void> {
     const { actor, findTargets = () => [] } = request;
@@ -254,11 +254,12 @@ export class Revoker {
       !includesBytes(revoked, key) && root.roster.mayRevoke(actor.key, key);
 
     for (;;) {
-      const closings = planOf(root, { ...request, targets: revoked }).closings(this.#options.random);
+      const plan = planOf(root, { ...request, targets: revoked });
+      const closings = inviteClosingSteps(root, plan, this.#options.random);
       if (closings.length > 0) await actor.write(closings);
 
-      // A *planted* key was added by a target before the store had people. It has no role, but a backdated raise of the
-      // level would make it a device. A lower role leaves such keys alone.
+      // *Planted* keys are those that a target has tried to add before the store had people. They have no role, but
+      // could still become its devices. A lower role leaves them alone.
       const planted = isRemoval ? plantedKeys(root, revoked) : [];
       const revealed = findTargets().filter(isDue);
       // Planted keys wait until no revealed one is left. A later pass finds them again.
@@ -275,7 +276,7 @@ export class Revoker {
     const { catalog, pruning, childCuts } = this.#options;
     let { cut } = outcome;
     const warnings = [...outcome.warnings];
-    // A store without a window keeps its whole history, and has no checkpoints.
+    // `windowMs` is how long a store keeps its writes. One without it keeps its whole history, and has no checkpoints.
     const prunedChildren = catalog.below(root).filter(({ history }) => history.windowMs !== undefined);
 
     for (const child of prunedChildren) {
@@ -319,7 +320,7 @@ export class Revoker {
 }
 
 function planOf(root: Store, request: Request): RevocationPlan {
-  return new RevocationPlan(root, { ...request, actor: request.actor.key });
+  return planRevocation(root, { ...request, actor: request.actor.key });
 }
 
 /**
@@ -328,7 +329,7 @@ function planOf(root: Store, request: Request): RevocationPlan {
  * counts, they show no kind, and the key is treated as a device.
  */
 function getsChildCuts({ system, author }: Store, key: PubKey): boolean {
-  const { terms = [] } = system.standingOf(key) ?? {};
-  const mayBeDevice = terms.length === 0 || terms.some(isOfDevice);
+  const grants = grantsOf(system, key);
+  const mayBeDevice = grants.length === 0 || grants.some(isOfDevice);
   return mayBeDevice && !equalBytes(key, author);
 }

@@ -1,10 +1,16 @@
 /**
- * The calls with which a user changes who may do what in a root store and its children (weaver.md §7, people.md §5).
- * Service.
+ * The calls with which a user changes who may do what in a *root* store, which lists the members, and its children
+ * (weaver.md §7, people.md §5). Service.
  *
- * Taking a role away *cuts* the writes of its holder that this node has not seen. So each call first syncs, and fetches
- * what only the leaving devices hold. It also chooses the *actor*, which signs the ops: this node, or the recovery key
- * that a phrase opens. `RoleWriter` then writes them.
+ * Taking a role away *cuts* the writes of its holder that this node has not seen: they lose their effect. So each call
+ * first syncs, and fetches what only the leaving devices hold. It also chooses the *actor*, which signs the ops: this
+ * node, or the *recovery key* that the user's recovery phrase opens. `RoleWriter` then writes them. A key *outranks*
+ * those that it may revoke. Within a person, older keys outrank younger ones, and the recovery key is usually the
+ * oldest.
+ *
+ * A *circle* is a part of a team with keys of its own. It is *stranded* if only those who go can open some of its rows.
+ *
+ * `Role.UNSPECIFIED` is no role at all. `root.author` is this node's key.
  */
 import {
   advice,
@@ -14,7 +20,6 @@ import {
   reason,
   reasonOf,
   withOutcome,
-  type Hash,
   type PubKey,
   type Reason,
 } from "@lattice/model";
@@ -26,7 +31,6 @@ import { Rescue, type Rescued, type RescueOptions } from "../../copies/custody/r
 import { risksText } from "../../copies/custody/risk.ts";
 import { ownActor, type Actor } from "../people/actor.ts";
 import { presentKeys } from "../people/grants.ts";
-import { withdrawInvite } from "../people/closings.ts";
 import { assertNoEviction } from "./preview/cut-warnings.ts";
 import { assertNoneStranded, strandedAmong, strandedCircles } from "./preview/stranded-circles.ts";
 import { notAMember } from "./departures.ts";
@@ -36,18 +40,25 @@ import { includesBytes } from "./key-checks.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
 import { assertKeepsNewerPhrase } from "./newer-phrase.ts";
 import { readmit } from "./readmit.ts";
-import { deviceAndOffspring, devicesThatStay } from "./revocation-targets.ts";
+import { deviceAndOffspring, devicesThatStay } from "./rules/revocation-targets.ts";
 import { Revoker } from "./revoker.ts";
 import { devicesAmong, roleOfPerson, stepDownAs, type RoleOutcome, type RoleRequest } from "./role-steps.ts";
 import { givenActor, RoleWriter, type RoleWriterOptions } from "./role-writer.ts";
 import { syncBeforeCut } from "./sync-before-cut.ts";
-import { uninvite, type UninviteRequest } from "./uninvite.ts";
 
 export type RoleChangesOptions = RoleWriterOptions &
   RescueOptions & {
     readonly features: Features;
     readonly departures: { isOutside(root: Store): boolean };
   };
+
+interface RemoveRequest extends Omit<RoleRequest, "role" | "signal"> {
+  /** Removes at once, as after a theft, even if data is lost that only the removed devices have. */
+  readonly force: boolean;
+  /** Makes a dry run fetch and throw like the removal itself. Otherwise a dry run only reports the losses. */
+  readonly isRehearsal?: boolean;
+  readonly signal: AbortSignal;
+}
 
 const SYNC_FIRST = "sync with another member first";
 const SYNC_OR_FORCE = reason`${SYNC_FIRST}, or ${advice("force", "force it")}`;
@@ -73,7 +84,7 @@ export class RoleChanges {
     // A removal cuts writes even if the person has no role left. `Role.READER` is the minimum, so that such a removal
     // gets a sync too.
     const takesRole = role < Math.max(Role.READER, roleOfPerson(root, member)) || sinceMs !== undefined;
-    // If this node is its person's only key, it just steps down, which cuts nothing.
+    // If this node is its person's only key, it *steps down*: it lowers its own role, which cuts nothing.
     const mayCut = takesRole && root.system.keysOf(member).some((key) => !equalBytes(key, root.author));
     const isSynced = !mayCut || (await this.#sync(root, request));
     const cutsBlindly = mayCut && !isSynced && request.force !== true && request.isDryRun !== true;
@@ -84,16 +95,9 @@ export class RoleChanges {
   /**
    * Removes a person or a device. A removed device gets no more sessions, so this first fetches the child stores and
    * files that only it holds, and throws if it cannot. It also throws if only it can open some rows of a circle.
-   * `force` skips both. Without a time, the devices that a removed one has added stay.
+   * `force` skips both. The devices that a removed one has added stay, unless `sinceMs` gives the time of a theft.
    */
-  async remove(
-    store: Store,
-    {
-      force,
-      signal,
-      ...rest
-    }: Omit<RoleRequest, "role" | "signal"> & { readonly force: boolean; readonly signal: AbortSignal },
-  ): Promise<RoleOutcome> {
+  async remove(store: Store, { force, signal, isRehearsal, ...rest }: RemoveRequest): Promise<RoleOutcome> {
     const { catalog, features, account } = this.#options;
     const root = catalog.openRootOf(store);
     const actor = this.#actorOf(root, rest.phrase);
@@ -102,19 +106,25 @@ export class RoleChanges {
     // Each sync and each fetch may bring further devices, so those that stay are found just before a write.
     const write = (more: { readonly isDryRun?: true } = {}): Promise<RoleOutcome> =>
       this.#writer.write(root, this.#withStayingDevices(root, { ...request, ...more }));
-    // An encrypted store uses the phrase to open locked writes, which the removal would otherwise cut.
+    // The phrase may open encryption keys that this node lacks. The removal would cut the writes that it cannot
+    // decrypt.
     if (rest.phrase !== undefined)
       await features.emit("onPhraseUsed", root, account.seniorPhrase(root, rest.phrase));
 
     // A dry run refuses an impossible removal before anything is fetched, and names the devices that go.
     let outcome = await write({ isDryRun: true });
     const members = outcome.devices;
+    const stranded = force ? [] : strandedAmong(outcome.warnings ?? []);
     if (request.isDryRun === true) {
       const atRisk = members.length > 0 ? await this.#rescue.plan(root, { members, signal }) : [];
-      return { ...outcome, atRisk };
+      // The *rescue* fetches what only the devices that go hold, and waits for them. So a rehearsal goes on to it only
+      // if the real removal could be refused.
+      const mayRefuse = atRisk.length > 0 || stranded.length > 0 || this.#isRestored(root, members);
+      if (isRehearsal !== true || !mayRefuse) return { ...outcome, atRisk };
+    } else {
+      // This throws if the device would take along a recovery phrase that the user may depend on.
+      assertKeepsNewerPhrase(outcome.warnings ?? []);
     }
-    assertKeepsNewerPhrase(outcome.warnings ?? []);
-    const stranded = force ? [] : strandedAmong(outcome.warnings ?? []);
     const remove = async (): Promise<RoleOutcome> => {
       assertNoneStranded(stranded);
       return await write();
@@ -122,33 +132,16 @@ export class RoleChanges {
     // Only devices hold data, so there is nothing to fetch if none goes.
     if (force || members.length === 0) return await remove();
 
-    if (this.#isRestored(root, members)) throw restoredCopy(SYNC_OR_FORCE);
-
-    // The rescue calls back only if nothing is left at risk. So a user who then forces the loss of a circle loses no file.
-    const rescued = await this.#rescue.run(root, { members, signal }, async () => {
+    const atRisk = await this.#afterRescue(root, { members, signal, stranded }, async () => {
       outcome = await remove();
     });
-    assertNoRisk(rescued, this.#namesOf(root, members), stranded);
-    return { ...outcome, atRisk: rescued.fetched };
-  }
-
-  /**
-   * Closes an invite that is a key at once, as if this node had just synced, so only the uses that it has seen count.
-   * Only tests call this; users get `uninvite`, which syncs first.
-   */
-  withdrawInvite(root: Store, key: PubKey): Promise<void> {
-    return withdrawInvite(root, key, { random: this.#options.random, isSynced: true });
-  }
-
-  /** Ends any invite that the root lists, and resolves with warnings. */
-  uninvite(root: Store, secretHash: Hash, request: UninviteRequest = {}): Promise<Reason[]> {
-    return uninvite(root, { ...request, secretHash }, this.#options);
+    return { ...outcome, atRisk };
   }
 
   /** Lets writes count again that a revocation has cut only because the revoker had not seen them. */
   async keep(store: Store, request: KeepRequest, signal: AbortSignal): Promise<Kept> {
     const root = this.#options.catalog.openRootOf(store);
-    // The writes may have reached only a keeper so far, as when this node has just started.
+    // The writes may have reached only the team's server so far, as when this node has just started.
     await syncBeforeCut(root, { signal }, this.#options);
     return await keepWrites(root, request, this.#options);
   }
@@ -175,7 +168,10 @@ export class RoleChanges {
     );
   }
 
-  /** Like `assertCirclesOutlastDevice`, before this device leaves. `Departures` has the refusals that come first. */
+  /**
+   * Throws if this device would strand a circle by leaving. The last owner is skipped, because `Departures` refuses it
+   * with a reason that matters more.
+   */
   async assertMayLeave(root: Store, signal: AbortSignal): Promise<void> {
     if (!hasCircles(root) || root.roster.isLastOwner(root.author)) return;
     // A repeated call only hurries the departure that is under way.
@@ -189,7 +185,10 @@ export class RoleChanges {
     assertNoneStranded(await this.#strandedWithout(root, [root.author]));
   }
 
-  /** Passes this device's keys of circles on, and returns what the team would still lose with these keys of its person. */
+  /**
+   * Passes this device's encryption keys of circles on. Then it returns a warning for each circle that would still be
+   * stranded if `keys`, which are devices and recovery keys of its person, went.
+   */
   async #strandedWithout(root: Store, keys: readonly PubKey[]): Promise<Reason[]> {
     const { copyGuard, departures, receipts } = this.#options;
     if (!hasCircles(root) || departures.isOutside(root)) return [];
@@ -254,26 +253,42 @@ export class RoleChanges {
       if (!request.force) assertNoEviction([preview]);
     }
     const members = devicesAmong(root, targets);
-    if (request.force || members.length === 0) {
-      await remove();
-      return true;
-    }
-    if (this.#isRestored(root, members)) throw restoredCopy(SYNC_OR_FORCE);
-    const rescued = await this.#rescue.run(root, { ...request, members }, remove);
-    assertNoRisk(rescued, this.#namesOf(root, members), stranded);
+    if (request.force || members.length === 0) await remove();
+    else await this.#afterRescue(root, { members, signal: request.signal, stranded }, remove);
     return true;
   }
 
   /**
-   * Whether this copy comes from a backup and lacks later writes, which a cut would take. A sync is the remedy, so this
-   * is false if the store has no other peers than the `leaving` ones. A store without people runs the same risk, but is
-   * not checked.
+   * Fetches what only these devices hold, and returns it. It calls `remove` only if nothing is left at risk, so a user
+   * who then forces the loss of a circle loses no file.
+   */
+  async #afterRescue(
+    root: Store,
+    { members, signal, stranded }: { members: readonly PubKey[]; signal: AbortSignal; stranded: Reason[] },
+    remove: () => Promise<void>,
+  ): Promise<Rescued["fetched"]> {
+    if (this.#isRestored(root, members)) throw restoredCopy(SYNC_OR_FORCE);
+    const { fetched, risks } = await this.#rescue.run(root, { members, signal }, remove);
+    if (risks.length === 0) return fetched;
+
+    const names = members.map((member) => this.#options.membership.labelOf(root, member)).join(" and ");
+    // `force` would also accept the stranded circles, so the refusal names them too.
+    const also = stranded.reduce<Reason>((text, each) => reason`${text}; also, ${each}`, "");
+    const text = reason`only ${names} may hold ${risksText(risks)}, which this node cannot fetch: ${advice("retry", "try again")} when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}${also}`;
+    throw new LatticeError("failed-precondition", coded("only-there", { member: names }, text));
+  }
+
+  /**
+   * Whether this copy comes from a backup and may lack later writes, which a cut would take. A sync is the remedy, so
+   * this is false if the store has no other peers than the `leaving` ones. A store of an early release, which has no
+   * people yet, runs the same risk, but is not checked.
    */
   #isRestored(root: Store, leaving: readonly PubKey[]): boolean {
     const mayBeOutdated = root.system.hasPeople() && root.gate.find("restored") !== undefined;
     return mayBeOutdated && this.#options.membership.peersOf(root).length > leaving.length;
   }
 
+  /** For the removal of one device, adds the devices that it has added and that stay to those that the user keeps. */
   #withStayingDevices<Request extends Omit<RoleRequest, "role">>(root: Store, request: Request): Request {
     if (request.device === undefined) return request;
     const staying = devicesThatStay(root.system, request, this.#options.account.newerPhrases(root));
@@ -300,24 +315,6 @@ export class RoleChanges {
     await Promise.allSettled([usedCirclesOf(root)]);
     return isSynced;
   }
-
-  #namesOf(root: Store, members: readonly PubKey[]): string {
-    return members.map((member) => this.#options.membership.labelOf(root, member)).join(" and ");
-  }
-}
-
-/** `force` would also accept the `stranded` circles, so the refusal names them too. */
-function assertNoRisk({ risks }: Rescued, names: string, stranded: readonly Reason[]): void {
-  const also = stranded.reduce<Reason>((text, each) => reason`${text}; also, ${each}`, "");
-  if (risks.length > 0)
-    throw new LatticeError(
-      "failed-precondition",
-      coded(
-        "only-there",
-        { member: names },
-        reason`only ${names} may hold ${risksText(risks)}, which this node cannot fetch: ${advice("retry", "try again")} when a holder is online, this disk has room and this node knows the store types, or ${advice("force", "force it")}${also}`,
-      ),
-    );
 }
 
 function restoredCopy(remedy: Reason): LatticeError {

@@ -1,10 +1,12 @@
 /**
- * What all changes of a role share: the request, the outcome, and the two ops that need no cut, a grant and a step
- * down.
+ * What all changes of a role share: the request, the outcome, and the two simple ops, a grant and a step down.
  *
  * A *person* is a group of keys: devices, recovery keys and invites. Each key has its own role, and `Role.UNSPECIFIED`
  * is no role at all. Taking a role from another key is a revocation, which `Revoker` writes. Its *cut* names the key's
  * last writes that still count. A *step down* is the op with which a key lowers its own role.
+ *
+ * The *actor* signs the ops. It is this node, `root.author`, or the recovery key that the user's phrase opens. `root`
+ * is the store that lists the members.
  */
 import { LatticeError, reason, type PubKey, type Random, type Reason } from "@lattice/model";
 import { assertEffect, type Store } from "@lattice/kernel";
@@ -34,22 +36,30 @@ export interface RoleRequest {
    * people is refused.
    */
   readonly evictsAdmitted?: boolean | undefined;
-  /** For a theft: the sync before the change leaves out the member, and evictions are not refused. */
+  /**
+   * For a theft: the sync before the change leaves out the member, and the change goes ahead even if people whom the
+   * member has admitted lose their role.
+   */
   readonly force?: boolean | undefined;
+  /** Only checks the change, and returns what it would do. */
   readonly isDryRun?: boolean;
   readonly signal?: AbortSignal | undefined;
   /** The recovery phrase of this node's person. Its key then signs the change, and not this node's. */
   readonly phrase?: string | undefined;
-  /** Lets a newer phrase go with the device, although the user has not given the earlier one. */
+  /**
+   * A removed device takes along a recovery phrase that it has added, which may be a thief's or the user's new one. The
+   * user must normally give their earlier phrase to confirm that. This allows it without.
+   */
   readonly withoutPhrase?: boolean | undefined;
   /** Removes only this device and those that it has added, except `keep` and this node. */
   readonly device?: { readonly keep: readonly PubKey[] } | undefined;
 }
 
 export interface RoleOutcome extends Omit<Revoked, "cut" | "warnings"> {
+  /** The role before the change. */
   readonly from: Role;
   readonly to: Role;
-  /** Present only if a role is taken from another key. */
+  /** What the cut keeps and drops. Present only if a role is taken from another key. */
   readonly cut?: CutPreview;
   /** The devices whose role changes. */
   readonly devices: readonly PubKey[];
@@ -90,7 +100,7 @@ export async function grantRole(
 
   if (request.isDryRun !== true) {
     const ids = await actor.write(keys.map((key) => grantStep(system, key, { role, consent })));
-    // A void grant is no error if the key has the role anyway.
+    // `assertEffect` throws if a grant has no effect. That is not an error if the key has the role anyway.
     for (const [at, key] of keys.entries())
       if (!roster.hasRole(key, role)) assertEffect(root, { id: ids[at]! });
   }
@@ -103,7 +113,7 @@ export async function stepDownAs(
   actor: Actor,
   { role, random }: { role: Role; random: Random },
 ): Promise<void> {
-  // The nonce gives the step down a unique name, by which a later grant can lift it.
+  // The nonce gives the step down a unique name, by which a later grant can say that it no longer applies.
   const nonce = random.bytes(NONCE_BYTES);
   // Only a step down that another member writes for a reader needs a signature of its own.
   const stepDown = { member: actor.key, role, nonce, signature: new Uint8Array(0) };

@@ -2,24 +2,27 @@
  * Turns one change of a role into ops, and writes them.
  *
  * A *person* is a group of keys: devices, recovery keys and invites. Each key has its own role, so one change takes
- * several ops. `Role.UNSPECIFIED` is no role at all. The *actor* signs the ops: this node, or the recovery key that a
- * phrase opens.
+ * several ops. `Role.UNSPECIFIED` is no role at all. The *actor* signs the ops: this node, or the recovery key that the
+ * user's phrase opens. `root` is the store that lists the members.
  *
  *   a higher role                       a grant for each key
  *   a lower role for another key        a revocation, which `Revoker` writes
  *   a lower role for the actor itself   a step down
+ *
+ * A revocation has a *cut*, which names the key's last writes that count. A *step down* has none, and goes by dates
+ * alone. Within a person, an older key may revoke a younger one, so the actor needs enough *rank*.
  */
 import { advice, coded, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import { writeStepDown, type Store } from "@lattice/kernel";
 import { shortForm } from "@lattice/model/internal/short-form";
-import { NONCE_BYTES, Role } from "@lattice/systemstore";
+import { NONCE_BYTES, Role, type SystemState } from "@lattice/systemstore";
 import { actorOf, type Actor } from "../people/actor.ts";
 import { isUnconfirmed, presentKeys } from "../people/grants.ts";
 import { keysToReadmit } from "../people/has-gone-alone.ts";
 import { includesBytes } from "./key-checks.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
 import { takesNewerPhrase } from "./newer-phrase.ts";
-import { deviceAndOffspring, keysAbove, keysToRemove } from "./revocation-targets.ts";
+import { deviceAndOffspring, keysAbove, keysToRemove } from "./rules/revocation-targets.ts";
 import type { Revoker, RevokerOptions } from "./revoker.ts";
 import {
   devicesAmong,
@@ -34,8 +37,8 @@ import {
 export type RoleWriterOptions = RevokerOptions & {
   readonly account: {
     /**
-     * After a move to a new account, the new phrase also opens the old one, which may rank higher. This returns the
-     * one of them with the highest rank in a root.
+     * A user who has changed accounts has several phrases, and the new one decrypts the earlier ones. This returns the
+     * phrase with the highest rank in a root, among the given one and those.
      */
     seniorPhrase(root: Store, phrase: string): string;
     /** The recovery keys that other devices have added to this node's person, and that its account does not know. */
@@ -58,7 +61,8 @@ export class RoleWriter {
     if (device !== undefined) return await this.#removeDevice(root, request, device.keep);
 
     // A step down has no cut, so a member that has left or stepped down can still backdate writes. Therefore a
-    // revocation also makes sense for the role that the member has already: as a removal, or with a time.
+    // revocation also makes sense for the role that the member has already: as a removal, or with `sinceMs`, which cuts
+    // the writes from that time on.
     const from = roleOfPerson(root, member);
     const takesRole = role < from || role === Role.UNSPECIFIED || (role === from && sinceMs !== undefined);
     if (takesRole && !isOwnPerson(root, member)) return await this.#revokePerson(root, request, from);
@@ -67,7 +71,7 @@ export class RoleWriter {
       throw new LatticeError("invalid-argument", "a time is possible only if an admin takes a role away");
     if (role < from) return { from, to: role, ...(await this.#stepDown(root, request)) };
 
-    const { devices, warnings } = await raise(root, keysToRaise(root, request, from), request);
+    const { devices, warnings } = await raise(root, keysToRaise(root.system, member, from), request);
     return { from, to: role, devices, ...(warnings.length > 0 && { warnings }) };
   }
 
@@ -109,8 +113,8 @@ export class RoleWriter {
     if (this.#takesNewerPhraseUnasked(root, request, targets))
       warnings.unshift(takesNewerPhrase(root, [member, ...devicesAmong(root, targets.slice(1))]));
 
-    // `isOfDevice` keeps the key out if its person is readmitted. In a store without people, each key is a whole
-    // member, so the flag is not set.
+    // `isOfDevice` keeps the key out if its person is readmitted. A store in the format of an early release has no
+    // people, so it is false there.
     const revocation = { ...request, targets, findTargets, spared, isOfDevice: system.hasPeople() };
     const revoked = await this.#revoker.revoke(root, revocation);
 
@@ -124,6 +128,11 @@ export class RoleWriter {
     return { from, to: Role.UNSPECIFIED, devices, ...revoked, warnings: [...warnings, ...revoked.warnings] };
   }
 
+  /**
+   * Whether the removal takes along one of the `newerPhrases`, and the user has not confirmed that it should go. They
+   * confirm it with their earlier phrase, which shows that they do not depend on the newer one, or with
+   * `withoutPhrase`.
+   */
   #takesNewerPhraseUnasked(root: Store, { phrase, withoutPhrase }: Acting, targets: PubKey[]): boolean {
     const newer = this.#options.account.newerPhrases(root);
     if (withoutPhrase === true || !targets.some((key) => includesBytes(newer, key))) return false;
@@ -163,13 +172,11 @@ export function givenActor(
 }
 
 /** The keys that a higher role applies to. `from` is the present role of the member's person. */
-function keysToRaise({ system, roster }: Store, { member, role }: Acting, from: Role): PubKey[] {
-  if (from !== Role.UNSPECIFIED) return presentKeys(system, member);
-  const former = keysToReadmit(system, member);
-  // Former keys have no role, so `every` holds only if there are none: the member is then new to the store. The first
-  // test excludes only `UNSPECIFIED`, which `raise` would grant to no key anyway.
-  const isNew = role > from && former.every((key) => roster.hasRole(key, role));
-  return isNew ? [member] : former;
+function keysToRaise(system: SystemState, member: PubKey, from: Role): PubKey[] {
+  // A person without a role is readmitted, with the keys that went together with `member`.
+  const keys = from === Role.UNSPECIFIED ? keysToReadmit(system, member) : presentKeys(system, member);
+  // A member without any keys is new to the store.
+  return keys.length === 0 ? [member] : keys;
 }
 
 /** Grants the role to those of the keys that lack it. Returns the devices among them. */
@@ -182,7 +189,8 @@ async function raise(
   const due = keys.filter((key) => !roster.hasRole(key, request.role));
   const devices = due.length === 0 ? [] : await grantRole(root, due, request);
 
-  // `grantRole` has skipped these devices. Anybody who has seen their invite could have added them.
+  // `grantRole` has skipped these devices. They are *unconfirmed*: each has joined its person with an invite, and no
+  // key of that person has vouched for it. Anybody who has seen the invite could have added them.
   const skipped = due.filter((key) => isUnconfirmed(system, key) && !isOwnPerson(root, key));
   const warnings = skipped.map(
     (key) =>

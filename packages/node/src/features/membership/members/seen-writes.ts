@@ -1,9 +1,10 @@
 /**
  * Keeps a removed device's honest writes in the child stores in which the remover cannot write the cut (people.md §2).
  *
- * A *cut* names the last writes of a revoked member that count, and only admins write one in a child. So if Ben, a
- * writer, removes his phone, an admin's node writes those cuts, perhaps before it has the phone's last writes. Ben's
- * revocation therefore lists the ones that he has seen, and the admin extends its cut when they arrive.
+ * A *cut* names the last writes of a revoked member that count, and only admins write one in a child store. Those last
+ * writes are its *tips*. So if Ben, a writer, removes his phone, an admin's node writes those cuts, perhaps before it
+ * has the phone's last writes. Ben's revocation therefore lists the ones that he has seen, and the admin extends its
+ * cut when they arrive.
  */
 import { cutTips, type Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
@@ -21,7 +22,7 @@ export function seenWrites(
     const tips = cutTips(child, member, sinceMs).map(({ intention }) => intention.id);
     return tips.length === 0 ? [] : { store: child.id, tips };
   });
-  // The revocation must fit into one intention. In any further children, the cut keeps only what the admin has.
+  // The revocation must fit into one write. In any further children, the cut keeps only what the admin has.
   return all.length === 0 ? undefined : { children: all.slice(0, SEEN_CHILDREN_MAX) };
 }
 
@@ -35,8 +36,8 @@ export function unkeptTips(
 
   // The remover may be hostile, so the number, the form and the author of these ids are checked.
   return (tips.slice(0, CUT_TIPS_MAX) as IntentionId[]).filter((id) => {
-    // The genesis is left out. A pruned log still has it, but no cut can keep it there, so the admin would extend its
-    // cut again and again.
+    // The store's first write, its *genesis*, is left out. A log whose old writes are replaced by a snapshot still has
+    // it, but no cut can keep it there. So the admin would extend its cut again and again.
     const isWrite = id.length === ID_BYTES && !equalBytes(id, child.history.genesis.intention.id);
     if (!isWrite) return false;
     // A write that has not arrived has no author here, and is left for a later call.

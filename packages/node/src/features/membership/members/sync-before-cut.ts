@@ -1,9 +1,9 @@
 /**
- * Syncs before this node removes a member, lowers a role or closes an invite (people.md §5).
+ * Syncs before this node removes a member, lowers a role or revokes an invite (people.md §5).
  *
- * Each of those writes a *cut*, which keeps only the writes that this node has. So it first fetches what others have,
- * from the keepers, which hold a copy for the team, and from the connected members. The time is limited, so that nobody
- * can hold up their own removal. A failed sync is no error: the caller goes ahead, and warns.
+ * Each of those writes a *cut*: only those writes of the key that this node has still count. So it first fetches the
+ * rest, from the connected members and the *keepers*: the servers that hold a copy for the team. The time is limited,
+ * so that nobody can hold up their own removal. A failed sync is not an error: the caller goes ahead, and warns.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, withTimeout, type PubKey } from "@lattice/model";
@@ -22,7 +22,8 @@ interface SyncRequest {
 }
 
 /**
- * Resolves with whether the root and its children were synced with all keepers. Without a keeper, one member is enough.
+ * Resolves with whether `root`, which lists the members, and its children were synced with all keepers. Without a
+ * keeper, one member is enough.
  */
 export async function syncBeforeCut(
   root: Store,

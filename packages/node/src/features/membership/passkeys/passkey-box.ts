@@ -2,8 +2,9 @@
  * Encrypts a recovery phrase for a passkey, so that the passkey can stand in for the words (accounts.md). Pure.
  *
  * A passkey computes a secret, and two values follow from it: the key pair that opens the *box* with the phrase, and a
- * *claim*. Boxes are stored in the root store of the person's account, where keepers can read them. A device that signs
- * in shows its claim to a keeper, and gets the box whose *mark*, a hash of its content and the claim, fits.
+ * *claim*. Boxes are stored in the person's *account*, their private store. Its *keepers*, the servers that hold a
+ * copy, can find the boxes but not open them. A device that signs in shows its claim to a keeper, and gets the box
+ * whose *mark* fits. The mark is a hash of the box's content and the claim.
  */
 import { deriveKeyPair, open, seal, type KeyPair } from "@lattice/keyring/hpke";
 import { equalBytes, SEED_BYTES, sha256Parts, utf8, type Hash, type Random } from "@lattice/model";
@@ -11,7 +12,10 @@ import type { account } from "@lattice/proto";
 import { entropyOfPhrase, phraseOf } from "../people/phrase/phrase.ts";
 
 export interface Passkey {
-  /** The genesis hash of the account. The passkey stores it in its *user handle*, WebAuthn's field for a user's id. */
+  /**
+   * The genesis hash, which identifies the account. The passkey stores it in its *user handle*, WebAuthn's field for a
+   * user's id.
+   */
   readonly genesisHash: Hash;
   /** The output of the passkey's pseudo-random function, which is WebAuthn's extension `prf`. */
   readonly secret: Uint8Array;
@@ -25,7 +29,10 @@ const KEY_CONTEXT = utf8("lattice/passkey-key/1");
 const CLAIM_CONTEXT = utf8("lattice/passkey-claim/1");
 const BOX_CONTEXT = utf8("lattice/passkey-box/1");
 
-/** A box has the phrase's entropy, which is shorter than its words and always of the same length. */
+/**
+ * Makes a box. Its field `sealed` is the encrypted *entropy* of the phrase: the bytes that the words encode. Those are
+ * shorter than the words, and always of the same length.
+ */
 export function sealForPasskey(phrase: string, passkey: Passkey, random: Random): account.PasskeyBox {
   // This `entropy` is the randomness for HPKE's ephemeral key, and has nothing to do with that of the phrase.
   const options = { info: BOX_CONTEXT, entropy: random.bytes(SEED_BYTES) };
@@ -45,8 +52,8 @@ export function claimOf({ genesisHash, secret }: Passkey): Uint8Array {
 }
 
 /**
- * Whether the box was made for this claim. A stolen device can write boxes into the root too. But it does not know the
- * claim, so a keeper hands out none of them in place of the true one.
+ * Whether the box was made for this claim. A stolen device can write boxes into the account too. But it does not know
+ * the claim, so a keeper hands out none of its boxes in place of the true one.
  */
 export function isClaimed({ sealed, mark }: account.PasskeyBox, claim: Uint8Array): boolean {
   return equalBytes(mark, markOf(sealed, claim));

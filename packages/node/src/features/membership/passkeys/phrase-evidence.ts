@@ -1,6 +1,6 @@
 /**
  * What a device remembers of how its user has the recovery phrase (accounts.md). The device deletes the phrase itself,
- * so this is its only reason to believe that the user could come back with it.
+ * so this *evidence* is its only reason to believe that the user could come back with it.
  *
  * There is one setting for each account, because a device that signs in reads a passkey before it has the account.
  */
@@ -21,22 +21,26 @@ export type PhraseEvidence =
   | "lost";
 
 export function phraseEvidence(inventory: Inventory, account: Store): PhraseEvidence {
-  // A device that has come by a link has noted nothing, and neither have releases up to 0.5. The phrase was saved then,
-  // and a passkey may be all that holds it.
+  // A device that has come by a link has noted nothing, and neither have releases up to 0.5. Only a device whose user
+  // has the phrase makes a link. If the account has a passkey's copy of the phrase (a *box*), that may be the only
+  // copy.
   const assumed = (): PhraseEvidence => (passkeyBoxes(account).length > 0 ? "synced-passkey" : "words");
   return notedEvidence(inventory, account.genesisHash) ?? assumed();
 }
 
 /**
- * Whether the phrase that a call is given may have come from a passkey. An app passes both kinds as the same text, so
- * only a confirmation then counts as typed.
+ * Whether the phrase that a call is given may have come from a passkey. An app passes a typed phrase and a passkey's
+ * phrase as the same text. So after a passkey was used, only `confirmPhrase` shows that the user has the words.
  */
 export function mayBeFromPasskey(inventory: Inventory, account: Hash): boolean {
   const noted = notedEvidence(inventory, account);
   return noted === "synced-passkey" || noted === "bound-passkey";
 }
 
-/** Notes that a passkey has given the phrase. Using one takes neither the words nor a synced passkey from the user. */
+/**
+ * Notes that a passkey has given the phrase. Better evidence stays, because a user who uses a passkey still has their
+ * words, or their synced passkey.
+ */
 export async function notePasskey(inventory: Inventory, account: Hash, isSynced: boolean): Promise<void> {
   const noted = notedEvidence(inventory, account);
   if (noted === "words" || noted === "synced-passkey") return;

@@ -1,10 +1,12 @@
 /**
- * Writes and finds the *boxes* in the root of an account. A box is a copy of the recovery phrase that one passkey opens
- * (accounts.md).
+ * Writes and finds the *boxes* in an *account*, a person's private root store. A box is a copy of the recovery phrase
+ * that one passkey opens (accounts.md).
  *
- * It is a system op of a kind that the table of members does not know. Unlike the account's notes, the op is not
- * encrypted, because a keeper must find it for a device that signs in. A box counts even beyond the cut of its author's
- * removal. Otherwise a stolen device could remove that author, and lock its person out.
+ * A box is a system op of a kind that the table of members does not know. Unlike the account's other records, the op
+ * has no further encryption. A *keeper*, a server with a copy, must find it for a device that signs in.
+ *
+ * A box counts even if its author was removed as of an earlier time. Otherwise a thief with Ann's laptop could remove
+ * the phone that has written her box, and lock her out.
  *
  * A device that signs in shows a *claim*, which is a hash of its passkey's secret. Only a box of that passkey fits it.
  */
@@ -15,7 +17,10 @@ import type { SystemState } from "@lattice/systemstore";
 import { ACCOUNT_TIMESTAMP } from "../people/account-timestamp.ts";
 import { isClaimed } from "./passkey-box.ts";
 
-/** A sealed phrase consists of HPKE's ephemeral public key, the phrase's entropy, and the authentication tag. */
+/**
+ * The encrypted phrase in a box consists of HPKE's ephemeral public key, the phrase's entropy, and the authentication
+ * tag.
+ */
 const SEALED_BYTES = 32 + 16 + 16;
 
 /** Anybody can ask a keeper for a box, so only the first request after a change searches the ops. */
@@ -28,7 +33,7 @@ export async function writeBox(root: Store, passkeyBox: account.PasskeyBox): Pro
   await root.submitNote({ ...weaver.SystemOp.fromBinary(bytes), schema: 1 });
 }
 
-/** Returns the sealed phrase of each box that was made for this claim. The claim may come from a stranger. */
+/** Returns the encrypted phrase of each box that was made for this claim. The claim may come from a stranger. */
 export function claimedBoxes(root: Store, claim: Uint8Array): Uint8Array[] {
   if (claim.length !== HASH_BYTES) return [];
   return passkeyBoxes(root)
@@ -56,7 +61,7 @@ function boxIn(op: weaver.SystemOp): account.PasskeyBox | undefined {
   if (op.op.oneofKind !== undefined) return undefined;
   try {
     const { passkeyBox } = account.AccountOp.fromBinary(weaver.SystemOp.toBinary(op));
-    // Any device can write a box, so one of another size is ignored, and never handed out.
+    // Any device can write a box, so a box of another size is ignored, and never handed out.
     return passkeyBox?.sealed.length === SEALED_BYTES ? passkeyBox : undefined;
   } catch {
     // The op is malformed, or of another unknown kind.

@@ -2,14 +2,15 @@
  * An `Actor` is a key with which this node changes the members of a root store. It is the node's own key, or another
  * one whose secret the node has for a moment, such as the recovery key that the user's phrase opens (people.md §4).
  * That key is usually the oldest of its person, so it can remove devices that the node's own key cannot. Callers plan
- * their ops once, and write them with either.
+ * their ops once, as unsigned `Step`s, and write them with either key.
+ *
+ * A *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user.
  */
 import type { Store } from "@lattice/kernel";
 import {
   advice,
   assert,
   coded,
-  equalBytes,
   LatticeError,
   reason,
   type Clock,
@@ -18,18 +19,16 @@ import {
   type Reason,
   type Signer,
 } from "@lattice/model";
-import { recoveryKeysOf } from "./boxes.ts";
+import { boxTag, recoveryKeysOf, recoveryKeysWith } from "./boxes.ts";
 import { assertMayDateChain, chainEndOf, ingestChain, signChain, type Step } from "./key-chain.ts";
-import { keysOfPhrase, openBox } from "./phrase/phrase.ts";
+import { keysOfPhrase, openKey } from "./phrase/phrase.ts";
 
 /** A store learns of a newer phrase with its next sync. */
 export const SYNC_AND_RETRY = reason`let this one sync, and ${advice("retry", "try again")}`;
 
 export interface Actor {
   readonly key: PubKey;
-  /**
-   * The steps are in the log as soon as this returns its promise. That resolves with their ids when they are on disk.
-   */
+  /** The steps are in the log as soon as this returns. The promise resolves with their ids when they are on disk. */
   write(steps: readonly Step[]): Promise<IntentionId[]>;
 }
 
@@ -51,7 +50,8 @@ export function keyActor(root: Store, signer: Signer, clock: Pick<Clock, "now">)
   return {
     key,
     write: async (steps) => {
-      // A node cannot redate the writes of another key, so it refuses to sign them while its clock is ahead.
+      // A node can later correct the dates of its own writes, but not of another key's. So it refuses to sign those
+      // while its clock is ahead.
       assertMayDateChain(root);
       const end = chainEndOf(root, key, clock.now());
       return await ingestChain(root, signChain(signer, steps, { storeId: root.id, end }));
@@ -70,14 +70,25 @@ export function actorOf(root: Store, phrase: string | undefined, clock: Clock): 
   if (recoveries.length === 0)
     throw new LatticeError("permission-denied", "this node's person has no recovery phrase in this store");
 
-  for (const { key, sealed } of recoveries) {
-    // A *box* is the seed of a recovery key, sealed so that only the phrase opens it. Anybody who knows the public key
-    // of the phrase can seal one, so the seed must be that of this very key.
-    const signer = openBox(keys, sealed, root.genesisHash);
-    if (signer !== undefined && equalBytes(signer.publicKey, key)) return keyActor(root, signer, clock);
+  for (const recovery of recoveries) {
+    const signer = openKey(keys, recovery, root.genesisHash);
+    if (signer !== undefined) return keyActor(root, signer, clock);
   }
   const text = mayBeNewer("this is not the recovery phrase of this node's person", SYNC_AND_RETRY);
   throw new LatticeError("permission-denied", coded("phrase-wrong", {}, text));
+}
+
+/** The oldest recovery key that has a role and that the phrase opens, whichever person it belongs to. */
+export function findActor(root: Store, phrase: string, clock: Clock): Actor | undefined {
+  const { system, genesisHash } = root;
+  const keys = keysOfPhrase(phrase);
+  // A phrase finds its key by a *tag*, a hash of the phrase's public key that the log has beside the recovery key.
+  // Anybody can copy a tag, so each key with it is tried.
+  for (const recovery of recoveryKeysWith(system, boxTag(keys.publicKey, genesisHash))) {
+    const signer = openKey(keys, recovery, genesisHash);
+    if (signer !== undefined) return keyActor(root, signer, clock);
+  }
+  return undefined;
 }
 
 /**

@@ -1,41 +1,43 @@
 /**
- * Revokes the recovery keys that have only stepped down (people.md §4). `People` calls it after each sync of a root.
+ * Revokes the recovery keys that have only stepped down (people.md §4). `People` calls it after each sync of a *root*,
+ * the store that holds a team's members.
  *
  * A recovery phrase opens a *recovery key* in each store. When the phrase is replaced, or its person leaves, that key
- * *steps down*: it gives up its role with an op of its own. But a step down applies only to ops with a later date, so a
- * thief with the old phrase could still admit a device with an earlier one. Therefore any node that outranks the key
- * writes a *binding*: a revocation whose cut ends at the step down.
+ * *steps down*: it gives up its role with an op of its own. But a step down applies only to ops with a later date, and
+ * an author chooses its own dates. For example:
+ *
+ * 1. Ben's phrase leaks. On Tuesday he replaces it, and the old key steps down.
+ * 2. On Friday, a thief uses the old key to admit a device, and dates that op Monday. It would count.
+ * 3. But Ann's node has written a *binding* on Tuesday: a revocation of the old key, which keeps only the ops that
+ *    had arrived up to the step down. So the thief's op has no effect.
+ *
+ * A revocation's *cut* names the last writes of the revoked key that still count. Those writes are its *tips*. A key
+ * *outranks* the keys that it may revoke. Those are the younger keys of its own person and, for an admin or owner, all
+ * with a lower role, or with the same role from a later grant. Any node that outranks the recovery key writes a
+ * binding.
  *
  * A `Term` is one grant of a role to a key. Its `revocations` include the steps down, which have no cut.
  */
 import type { Store } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
-import {
-  bytesKey,
-  compareBytes,
-  defined,
-  equalBytes,
-  type IntentionId,
-  type PubKey,
-  type Random,
-} from "@lattice/model";
+import { bytesKey, defined, equalBytes, type IntentionId, type PubKey, type Random } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { CUT_TIPS_MAX, KeyKind, mayEndGrant, NONCE_BYTES, Role } from "@lattice/systemstore";
 import { ownActor } from "./actor.ts";
 import { systemStep, type Step } from "./key-chain.ts";
+import { isMigrated } from "./migration/assert-migrated.ts";
 import { writeOf } from "./write-of.ts";
 
-/**
- * Writes a binding for each former recovery key that needs one, and that this node outranks. Phrases can be replaced
- * only from level 4 on, so lower levels get none. `hasTickets` tests for that level.
- */
+/** Writes a binding for each former recovery key that needs one, and that this node outranks. */
 export async function bindRetiredPhrases(root: Store, random: Random): Promise<void> {
   const { system } = root;
   const isDue = (key: PubKey): boolean =>
     system.isFormerMember(key) &&
     system.standingOf(key)!.terms.some(({ kind }) => kind === KeyKind.RECOVERY) &&
     unboundTerms(root, key).length > 0;
-  const due = system.hasTickets() ? system.allKeys().filter(isDue) : [];
+  // A store of an earlier release is *migrated* once an admin's node has given it today's rules. Only then can a phrase
+  // be replaced there, so bindings wait for that.
+  const due = isMigrated(root) ? system.allKeys().filter(isDue) : [];
   // An empty list writes nothing.
   await ownActor(root).write(due.map((key) => binding(root, key, random)));
 }
@@ -52,13 +54,13 @@ function binding(root: Store, member: PubKey, random: Random): Step {
     // Despite its name, the flag marks the revocation of any single key, as opposed to that of a whole person.
     isOfDevice: true,
   };
-  // A cut counts only if its tips are also parents of its intention, so the step cites them.
+  // A cut counts only if the write that carries it also has the tips as parents. The second argument adds them.
   return systemStep(revocationOp(root, revocation, tips), tips);
 }
 
 /**
- * The cut keeps the key's ops that count now, and that have arrived on this node no later than its step down. Any other
- * op is a thief's, whose date could be false.
+ * The cut keeps the key's ops that count now, and that have arrived on this node no later than its step down. An op
+ * that has arrived later is taken for a thief's, whatever its date.
  */
 function keptTips(root: Store, member: PubKey): IntentionId[] {
   const lastOrdinal = ordinalOfStepDown(root, member);
@@ -69,23 +71,26 @@ function keptTips(root: Store, member: PubKey): IntentionId[] {
     .filter(({ ordinal }) => ordinal <= lastOrdinal)
     .map(({ intention }) => intention);
 
-  // A cut names only the last write of each branch. `storePrev` is the previous write in the key's chain.
+  // An `intention` is a signed write, and its `storePrev` is the key's previous write. Two holders of the key can
+  // continue from the same write, which makes branches. A cut names only the last write of each branch.
   const continued = new Set(kept.map(({ storePrev }) => bytesKey(storePrev)));
   const tips = kept.map(({ id }) => id).filter((id) => !continued.has(bytesKey(id)));
-  // A cut with more tips would be void, so a key with more branches loses the latest ones. The ops come in the order of
-  // their ids already, so the sort changes nothing.
-  return tips.slice(0, CUT_TIPS_MAX).sort(compareBytes);
+  // A cut with more tips would have no effect, so a key with more branches loses the latest ones.
+  return tips.slice(0, CUT_TIPS_MAX);
 }
 
 /**
- * The *ordinal* of the key's step down, which is its position in this node's order of arrival. If there are several,
- * the first to arrive counts.
+ * The *ordinal* of the key's step down, which is its position in this node's order of arrival.
+ *
+ * A key can have several grants, each with its own steps down. This chooses the last grant from another person, or else
+ * the oldest grant. Among the steps down from that grant, the first to arrive counts.
  */
 function ordinalOfStepDown(root: Store, member: PubKey): number {
   const { system } = root;
   const terms = unboundTerms(root, member);
-  // After a readmission by another person, the step down from that grant counts. A later grant from the key's own
-  // person is ignored: a thief could write one, so that the cut keeps more of its ops.
+  // Say Ben leaves, Ann readmits him, and he leaves again. His key's ops up to the second step down must stay, so Ann's
+  // grant is chosen. A later grant from a key of Ben's own is ignored. A thief could write such a grant, and step down
+  // again, so that the cut keeps the thief's ops.
   const isReadmission = ({ by }: weaver.Term): boolean =>
     !equalBytes(system.personOf(by as PubKey), system.personOf(member));
   const term = terms.findLast(isReadmission) ?? defined(terms[0], "only an unbound phrase is bound");
@@ -93,8 +98,8 @@ function ordinalOfStepDown(root: Store, member: PubKey): number {
 }
 
 /**
- * The grants that only a step down has ended, and that this node can cut. A key can also have a grant as a ticket,
- * which only a closing ends, and not a binding.
+ * The grants that only a step down has ended, and that this node may revoke. A holder of the key can also make it a
+ * *ticket*, the key of an invite. Such a grant is left out, because another kind of revocation ends it.
  */
 function unboundTerms({ system, author }: Store, key: PubKey): weaver.Term[] {
   const isUnbound = (term: weaver.Term): boolean =>

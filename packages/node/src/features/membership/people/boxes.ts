@@ -1,9 +1,14 @@
 /**
  * Finds the recovery keys in a root store, with their boxes (people.md §4).
  *
- * No device holds a recovery key. The op that admits the key has a *box* instead: the key's seed, sealed so that only
- * the person's recovery phrase opens it, and a *tag*, by which the holder of the phrase finds it. A key may have been
- * admitted several times, also by a hostile admin, so this file chooses the admission to trust.
+ * A *recovery key* admits new devices to its person, and no device holds it. The op that admits the key has a *box*
+ * instead, with two parts. `sealed` is the key's secret, encrypted so that only the person's recovery phrase opens it.
+ * `tag` is a hash by which the holder of the phrase finds the box. A key may have been admitted several times, also by
+ * a hostile admin, so this file chooses the admission to trust.
+ *
+ * A *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user. A key is
+ * *present* while it has a role. An admission is *cut*, and no longer *counts*, if its author was removed as of an
+ * earlier time.
  */
 import {
   bytesKey,
@@ -42,8 +47,8 @@ const caches = new WeakMap<SystemState, Cache>();
 const TAG_CONTEXT = utf8("lattice/box-tag/1");
 
 /**
- * `phraseKey` is the public key of a phrase. The tag differs in each store, so it does not show that two members are
- * one person.
+ * `phraseKey` is the public key of a phrase. The tag differs in each store, so nobody can see that members of two
+ * stores use the same phrase.
  */
 export function boxTag(phraseKey: Uint8Array, genesisHash: Hash): Uint8Array {
   return sha256Parts(TAG_CONTEXT, genesisHash, phraseKey);
@@ -79,8 +84,9 @@ function readRecovery(system: SystemState, key: PubKey): Recovery | undefined {
   // The earliest admission is the last resort, because any former admin can date one of its own before the true one.
   const earliest = admitIn(system.op(system.admissionOf(key)!)?.op);
 
-  // If the admission with the box was cut and an admin has admitted the key again, the one that counts has no box. The
-  // box then comes from an admission by the key's own person. If no admission counts, the key is in no person to ask.
+  // If the admission with the box was cut and an admin has admitted the key again, the admission that counts has no
+  // box. The box then comes from an admission by the key's own person. If no admission counts, the key has no person,
+  // so only the earliest admission is left.
   const box = trusted?.box ?? (trusted && boxFromOwnPerson(system, key)) ?? earliest?.box;
   const consent = (trusted ?? earliest)?.consent;
   return box && consent && { key, consent, ...box };
@@ -93,10 +99,7 @@ function boxFromOwnPerson(system: SystemState, key: PubKey): weaver.Admit["box"]
   return id && admitIn(system.op(id)?.op)?.box;
 }
 
-/**
- * For each recovery key, finds the first admission with a box that a key of the same person has written. It need not
- * count.
- */
+/** For each recovery key, the first admission with a box by a key of the same person, even if it does not count. */
 function readBoxIds(system: SystemState): Map<string, IntentionId> {
   const ids = new Map<string, IntentionId>();
   for (const { id, author, op } of system.ops()) {

@@ -1,14 +1,20 @@
 /**
- * Closes the invites that are keys (people.md §3, §6).
+ * Ends invites (people.md §3, §6).
  *
- * From level 3 on, an invite is a key with a role, and everybody who has seen its token has that key. Such a holder
- * could backdate a use, even after the invite is used up, withdrawn or expired. So a member *closes* the invite: it
- * writes a revocation, whose cut names the uses that count. A *withdrawal* is weaker: members then refuse the invite,
- * but it cuts nothing.
+ * An invite is a key with a role, and everybody who has seen its token has that key. Such a holder could backdate a
+ * use, even after the invite is used up, withdrawn or expired. A *use* is the admission of a newcomer with that key.
+ * There are two ways to end an invite:
  *
- * From level 4 on, such an invite is a *ticket*, whose closings follow other rules. A `Term` is one grant of a role to
- * a key. A holder can give the key further grants, so one key may need both kinds of closing. A *step down* is the op
- * with which a key gives up its own role.
+ *   To *withdraw* it only makes members refuse it from now on. A backdated use would still count.
+ *   To *close* it is to revoke its key. The revocation's *cut* names the uses that count, and all others do not.
+ *
+ * A key *outranks* the keys that it may revoke. Those are the younger keys of its own person and, for an admin or
+ * owner, all with a lower role, or with the same role from a later grant. Only a key that outranks an invite can close
+ * it. The `root` is the store that holds the members.
+ *
+ * Today's invites are *tickets*, which can only admit others. Older stores also have invites of *level 3*, an earlier
+ * version of the protocol, whose closings follow other rules. A `Term` is one grant of a role to a key. A holder can
+ * give the key further grants, so one key may need both kinds of closing.
  */
 import type { Store } from "@lattice/kernel";
 import { LatticeError, equalBytes, type IntentionId, type PubKey, type Random } from "@lattice/model";
@@ -25,6 +31,7 @@ import { ownActor } from "./actor.ts";
 import type { Step } from "./key-chain.ts";
 import { isForDevice } from "./key-invites.ts";
 import { level3Closing } from "./migration/level-3-closing.ts";
+import type { RootView } from "./root-view.ts";
 import { ticketClosing, ticketTermsOf } from "./tickets.ts";
 
 interface Withdrawal {
@@ -36,8 +43,9 @@ interface Withdrawal {
 }
 
 /**
- * Ends an invite because the user asks for it. It closes the invite if it can. It only withdraws a ticket if this node
- * does not outrank it, or if this node has not synced and can close it after the next sync.
+ * Ends an invite because the user asks for it. It closes the invite if it can. A ticket is only withdrawn in two cases.
+ * One is that this node does not outrank it. The other is that this node has not synced, and can close the ticket after
+ * the next sync.
  */
 export async function withdrawInvite(
   root: Store,
@@ -45,7 +53,7 @@ export async function withdrawInvite(
   { random, isSynced, isDryRun = false }: Withdrawal,
 ): Promise<void> {
   const { system, roster, author } = root;
-  // `needsClosing` is also false if this node cannot close the invite, so a closing must exist too.
+  // `needsClosing` is also false for an open invite that this node cannot close. So this also checks for a closing.
   const isClosed = !needsClosing(system, { key, closer: author }) && closingsOf(system, key).length > 0;
   if (isClosed) return;
 
@@ -67,7 +75,7 @@ export async function withdrawInvite(
  * Whether this node can withdraw a ticket now, and close it after its next sync. That keeps the uses which it has not
  * seen yet.
  */
-export function mayCloseLater({ system, roster, author }: Store, key: PubKey): boolean {
+export function mayCloseLater({ system, roster, author }: RootView, key: PubKey): boolean {
   const invite = system.invite(keyInviteId(key));
   // `usedBy` is a key, which is empty until the ticket is used up. A ticket that is used up has no honest use to wait
   // for.
@@ -77,7 +85,8 @@ export function mayCloseLater({ system, roster, author }: Store, key: PubKey): b
   // maker.
   if (isForDevice(system, { key })) return false;
 
-  // A withdrawal only marks the invite's row. With a second grant, that row may be a holder's own.
+  // A withdrawal only marks the invite's row. If a holder has given the key a second grant, that row may describe the
+  // holder's grant, and not the inviter's.
   const hasOneGrant = system.standingOf(key)!.terms.length === 1;
   const mayWithdraw = roster.can(author, "admin") || equalBytes(invite.inviter, author);
   return hasOneGrant && mayWithdraw && needsClosing(system, { key, closer: author });
@@ -88,9 +97,9 @@ export function withdrawalOf(key: PubKey): weaver.SystemOp["op"] {
 }
 
 /**
- * Whether a closing by `closer` would end a grant of the invite that is still open, if only to a backdated use. An
- * invite can need a second closing, because an admin can grant it a role again. `lasts` says which of the earlier
- * closings will stay, for a caller that is about to cut the author of some.
+ * Whether a closing by `closer` would end a grant of the invite that could still admit somebody, even if only with a
+ * backdated use. An invite can need a second closing, because an admin can grant it a role again. `lasts` says which of
+ * the earlier closings will stay, for a caller that is about to remove their author, and so undo some of them.
  */
 export function needsClosing(
   system: SystemState,
@@ -98,7 +107,7 @@ export function needsClosing(
   lasts: (closing: weaver.Revocation) => boolean = () => true,
 ): boolean {
   const isOpen = ({ role, revocations }: weaver.Term): boolean => {
-    // A step down has no cut. It closes nothing, because a use can be dated before it.
+    // A key that gives up its own role writes no cut. That closes nothing, because a use can be dated before it.
     const closings = revocations.filter((each) => each.cut && lasts(each));
     return remainingRole({ role, revocations: closings }) !== Role.UNSPECIFIED;
   };
@@ -108,8 +117,8 @@ export function needsClosing(
 }
 
 /**
- * The ops that close an invite. They keep the uses that have arrived first. They also keep the admissions of the
- * `spared` keys, because a thief's use may have arrived before those.
+ * The ops that close an invite. They keep the uses that have arrived first. A thief's use may be among those, so they
+ * also keep the admissions of the `spared` keys, which the caller wants to stay.
  */
 export function closingSteps(
   root: Store,

@@ -1,10 +1,14 @@
 /**
  * Decides which invites this node should close now, without being asked (people.md §3, §6).
  *
- * From level 3 on, an invite is a key, with which any holder of its token could backdate a use. A *closing* is the
- * revocation that ends that. It keeps only the uses that its author has seen, so closing too early would evict an
- * honest newcomer. Therefore a node mostly closes right after a sync. A *ticket* is such an invite from level 4 on, and
- * a `Term` is one grant of a role to a key. An invite's *maker*, or inviter, is the key that has admitted it.
+ * An invite is a key, with which any holder of its token could backdate a *use*, the admission of a newcomer. A
+ * *closing* is the revocation of that key, which prevents this. It keeps only the uses that its author has seen, so
+ * closing too early would evict an honest newcomer. Therefore a node mostly closes right after a sync.
+ *
+ * Today's invites are *tickets*, which can only admit others. Older stores also have those of *level 3*, an earlier
+ * version of the protocol. A `Term` is one grant of a role to a key. An invite's *maker*, or inviter, is the key that
+ * has admitted it. A *keeper* is a server that stores and forwards a team's encrypted writes. It admits newcomers like
+ * a member. The `root` is the store that holds the members.
  */
 import type { Store } from "@lattice/kernel";
 import { compareBytes, defined, equalBytes, type PubKey } from "@lattice/model";
@@ -13,15 +17,20 @@ import { KeyKind, mayEndGrant, type InviteState, type SystemState } from "@latti
 import { INVITE_CLOSING_WAIT_MS } from "../../../limits.ts";
 import { needsClosing } from "./closings.ts";
 import { isForDevice } from "./key-invites.ts";
+import { isMigrated } from "./migration/assert-migrated.ts";
 import { owesClosing, ticketTermsOf } from "./tickets.ts";
 
 /** What this node knows about one invite that is a key. */
 interface Facts {
+  /** What the store lists about the invite, such as its maker and its expiry. */
   readonly invite: InviteState;
+  /** The invite's own key. */
   readonly key: PubKey;
   /** This node has made it. */
   readonly isOwn: boolean;
+  /** It has admitted as many as it may. */
   readonly isUsedUp: boolean;
+  /** This node has just found that a peer holds the same writes. */
   readonly isSynced: boolean;
   /** This node has just synced, and the invite expired so long ago that no honest use is still on its way. */
   readonly isLongExpired: boolean;
@@ -62,15 +71,15 @@ export function dueInvites(
 }
 
 /**
- * The closings of a ticket add up. So any node may close one that is over, and its maker need not even sync once it is
- * used up.
+ * A use of a ticket counts if any closing keeps it, so two closings at once evict nobody. Therefore any node may close
+ * a ticket that is over. Its maker need not even sync once the ticket is used up.
  */
 function isTicketDue(root: Store, facts: Facts, { lacksKeeper }: { lacksKeeper: boolean }): boolean {
   const { system, author } = root;
   const { invite, key, isOwn, isUsedUp, isSynced, isLongExpired } = facts;
-  // `revoked` says that the invite is *withdrawn*: members refuse it, but nothing is cut yet. A keeper admits people
-  // until it hears of that, so the closing waits for all keepers. A ticket for a device does not wait, because an
-  // unseen user of a leaked one would stay as a device of its maker.
+  // `revoked` says that the invite is *withdrawn*: members refuse it, but a backdated use would still count. A keeper
+  // admits people until it hears of that, so the closing waits for all keepers. A ticket for a device does not wait,
+  // because an unseen user of a leaked one would stay as a device of its maker.
   const isWithdrawn = invite.revoked && (!lacksKeeper || isForDevice(system, { key }));
   // A holder of the token can give the key a second grant. `invite` may then describe that one, with any expiry, so
   // such a ticket counts as over.
@@ -90,31 +99,28 @@ function isTicketDue(root: Store, facts: Facts, { lacksKeeper }: { lacksKeeper: 
  * Two nodes that close an invite of level 3 may keep different uses, and then none counts. So all but the inviter wait
  * a long time. Even then, they leave an unused invite to an inviter that is still a member.
  */
-function isLevel3InviteDue(
-  { system, roster, author }: Store,
-  facts: Facts,
-  { lacksPeer }: { lacksPeer: boolean },
-): boolean {
+function isLevel3InviteDue(root: Store, facts: Facts, { lacksPeer }: { lacksPeer: boolean }): boolean {
+  const { system, roster, author } = root;
   const { invite, key, isOwn, isUsedUp, isSynced, isLongExpired } = facts;
   const hasInviterGone = !roster.can(invite.inviter as PubKey, "read");
   const isTime = isOwn ? isUsedUp || isLongExpired : isLongExpired && (isUsedUp || hasInviterGone);
-  // A member that has not heard of a withdrawal may have let a newcomer in, whose writes a closing would cut.
+  // A member that has not heard of a withdrawal may have let a newcomer in, whom a closing would evict.
   const isWithdrawn = invite.revoked && (isLongExpired || !lacksPeer);
   // A thief could go on admitting devices with an invite that a replaced recovery phrase has made. So any synced node
-  // closes an invite whose maker has lost its role, despite the risk of two closings. Phrases can be replaced only from
-  // level 4 on, which `hasTickets` tests, so lower levels keep the rule above.
-  const isAbandoned = isSynced && system.hasTickets() && (isWithdrawn || hasMakerLostRole(system, key));
+  // closes an invite that is withdrawn, or whose maker has lost its role, despite the risk of two closings. This
+  // applies only once the store is *migrated*: an admin's node has given it today's rules.
+  const isAbandoned = isSynced && isMigrated(root) && (isWithdrawn || hasMakerLostRole(system, key));
   return (isTime || isAbandoned) && needsClosing(system, { key, closer: author });
 }
 
 /**
  * Whether the key that has made the invite no longer has the invite's role. An unused invite then shows as `revoked`,
- * but a used one never does, although a thief can keep it open. A thief can also make further invites with it, so this
- * follows the makers back.
+ * but a used one never does, although a thief can still use its key. A thief can also make further invites with that
+ * key, so this follows the makers back.
  */
 function hasMakerLostRole(system: SystemState, invite: PubKey): boolean {
   const grant = system.standingOf(invite)!.terms[0];
-  // If the invite's admission is cut, it has no role to take.
+  // An invite has no grant if a revocation of its maker has undone its admission. It then has no role to lose.
   if (grant === undefined) return false;
   const maker = grant.by as PubKey;
   if (system.roleNow(maker) < grant.role) return true;

@@ -2,12 +2,13 @@
  * Builds the ops that admit a key to a person, and those with which a recovery phrase founds a root store
  * (people.md §1, §4).
  *
- * An older key outranks the younger ones of its person. So if the creator of a store has a phrase, a new recovery key
- * signs the genesis, and then admits the creator's device. The phrase can then remove that device if it is stolen. The
- * ops are returned unsigned, as `Step`s.
+ * A *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user, and an
+ * older key can remove the younger ones. So if the creator of a store has a phrase, a new *recovery key* signs the
+ * *genesis*, the store's first write. That key then admits the creator's device. The phrase can then remove that device
+ * if it is stolen. The ops are returned unsigned, as `Step`s.
  *
- * The *seed* of a recovery key is its private half. No device keeps it: the log has it in a box that only the phrase
- * opens.
+ * The *seed* of a recovery key is its private half. No device keeps it: the log has it in a *box*, encrypted so that
+ * only the phrase opens it.
  */
 import { createGenesis, STORE_LEVEL, type NewGenesis, type Offered, type Store } from "@lattice/kernel";
 import { agreementOps } from "@lattice/kernel/internal";
@@ -21,7 +22,7 @@ import { newRecoveryKey } from "./phrase/phrase.ts";
 
 const NOTHING = new Uint8Array(0);
 
-/** A device, and what it knows of its person. */
+/** A device that creates or joins a store, and what it knows of its person. */
 export interface Newcomer {
   readonly signer: Signer;
   readonly random: Random;
@@ -53,15 +54,15 @@ export function foundWithPhrase(wanted: Omit<NewGenesis, "signer">, founder: Fou
   // Without `isByRecoveryKey`, the author of the genesis would count as a device.
   const genesis = createGenesis({ ...wanted, signer: recovery.signer, isByRecoveryKey: true });
   const steps = foundingSteps(genesis.hash, recovery, founder);
-  // A chain is dated after the latest write of the store, so with a time of 0 the steps follow right after the genesis.
-  // Other members accept that time, even if this node's clock is ahead.
+  // `keyActor` dates the steps after the store's latest write. So with a clock at 0, they follow right after the
+  // genesis. Other members accept that time, even if this node's clock is ahead.
   return { genesis, admit: (root) => keyActor(root, recovery.signer, { now: () => 0 }).write(steps) };
 }
 
 /**
- * What the recovery key writes after the genesis. It first raises the level, because admissions to a person count only
- * after that. It is the owner already, but admits itself, because only an admission can hold its box. Then it admits
- * the device.
+ * What the recovery key writes after the genesis. It first raises the *level*, the store's version of the protocol,
+ * because admissions to a person count only after that. The key is the owner already, but admits itself, because only
+ * an admission can hold its box. Then it admits the device.
  */
 export function foundingSteps(
   genesisHash: Hash,
@@ -77,10 +78,7 @@ export function foundingSteps(
   ];
 }
 
-/**
- * Admits a recovery key with its *box*: its seed, which only the phrase opens, and the tag by which the phrase finds
- * it.
- */
+/** Admits a recovery key with its box. The `tag` is a hash by which the holder of the phrase finds the box. */
 export function recoveryAdmission(
   { signer, seal }: ReturnType<typeof newRecoveryKey>,
   seat: Seat,
@@ -90,10 +88,7 @@ export function recoveryAdmission(
   return admission(signer, seat, { kind: KeyKind.RECOVERY, box });
 }
 
-/**
- * Admits the key of `signer`, which here signs only its consent to belong to the person. By default, the key is a
- * device.
- */
+/** Admits the key of `signer`, by default as a device. That key signs only its consent to belong to the person. */
 export function admission(
   signer: Signer,
   { genesisHash, person, role }: Seat,

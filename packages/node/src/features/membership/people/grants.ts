@@ -1,10 +1,10 @@
 /**
  * Lists the keys of a person, and makes the op that gives one of them a role (people.md §1, §5).
  *
- * A person is a group of keys in a root store: devices, recovery keys and invites. Each key has its own role, so a
- * promotion or a readmission takes one grant for each. A grant keeps a key in its person only if it repeats the key's
- * *consent*, which is its signed agreement to belong to that person. The system table calls a grant that counts a
- * `Term`.
+ * A *person* is the group of keys of one user: devices, invites, and the *recovery keys* that a phrase opens. A *grant*
+ * is an op that gives one key a role. So a promotion, or the return of a former member, takes one grant for each key. A
+ * grant keeps a key in its person only if it repeats the key's *consent*, which is its signed agreement to belong to
+ * that person. The system table calls a grant that counts a `Term`.
  */
 import { equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
@@ -14,8 +14,8 @@ import { systemStep, type Step } from "./key-chain.ts";
 const NOTHING = new Uint8Array(0);
 
 /**
- * The devices and recovery keys of a person that have a role, oldest first. An earlier grant ranks higher, so a
- * promotion in this order keeps their ranks.
+ * The devices and recovery keys of a person that have a role, oldest first. A key with an earlier grant *ranks* higher,
+ * and can remove the later keys of its person. A promotion in this order keeps those ranks.
  */
 export function presentKeys(system: SystemState, member: PubKey): PubKey[] {
   return lastingKeys(system, member).filter((key) => system.roleNow(key) !== Role.UNSPECIFIED);
@@ -26,13 +26,17 @@ export function lastingKeys(system: SystemState, member: PubKey): PubKey[] {
   return system.keysOf(member).filter((key) => system.kindOf(key) !== KeyKind.INVITE);
 }
 
+/** `secretHash` marks an invite as used by this grant, and `name` names the key. */
 interface Granting extends Partial<Pick<weaver.Admit, "secretHash" | "name" | "after">> {
+  /** The role that the key gets. */
   readonly role: Role;
   /** Default: the consent with which the key is in its person now. */
   readonly consent?: weaver.Consent | undefined;
   /** The grant has no consent, so the key becomes a person of its own. */
   readonly isAlone?: boolean;
-  /** The key's revocations so far apply to this grant too. By default, the grant lifts them. */
+  /**
+   * The key's revocations so far apply to this grant too. By default, the grant *lifts* them: they do not apply to it.
+   */
   readonly liftsNothing?: boolean;
 }
 
@@ -73,8 +77,9 @@ function consentOf(system: SystemState, key: PubKey): weaver.Consent | undefined
 }
 
 /**
- * Whether the key has joined its person with an invite that no key of that person has closed yet. Anybody who has seen
- * the invite could have done that, so only its own person can give the key a further role.
+ * Whether the key has joined its person with an invite, and no key of that person has vouched for it yet. They do that
+ * when they *close* the invite: they revoke it, and name the admission that counts. Anybody who has seen the invite
+ * could have joined, so until then only its own person can give the key a further role.
  */
 export function isUnconfirmed(system: SystemState, key: PubKey): boolean {
   return leadingTermOf(system, key)?.isUnconfirmed === true;
@@ -86,7 +91,9 @@ function leadingTermOf(system: SystemState, key: PubKey): weaver.Term | undefine
   return standing && leadingTerm(standing);
 }
 
-/** How many more devices of this node's person would get sessions. Recovery keys count towards that limit too. */
+/**
+ * How many more devices of this node's person the members would sync with. Recovery keys count towards that limit too.
+ */
 export function freePlaces({ system, author }: { system: SystemState; author: PubKey }): number {
   const phraseCount = system.recoveryKeysOf(author).length;
   return DEVICES_MAX - system.devicesOf(author).length - phraseCount;

@@ -1,15 +1,17 @@
 /**
- * Reads from the log how a former key has gone: alone or with its whole person, and by whose will (people.md §5). That
- * decides which keys a readmission brings back. A key that has gone *alone* may be a stolen or sold device, or a phrase
+ * Reads from the log how a former key has gone: alone or with its whole person, and by whose will (people.md §5). A
+ * *person* is the group of keys of one user. How a key has gone decides whether it returns with a *readmission*, in
+ * which an admin gives the person a role again. A key that has gone *alone* may be a stolen or sold device, or a phrase
  * that has leaked.
  *
  * A key loses its role by a `Revoke` from another key, or by its own step down. The system table lists both as a
- * `Revocation` of one of the key's grants, which it calls terms. This file calls those that leave no role *endings*. A
- * recovery key is a *phrase* here. Ids sort by their dates, so comparing two says which op is earlier.
+ * `Revocation` of one of the key's grants, which it calls terms. This file calls those that leave no role *endings*.
+ * The key that a recovery phrase opens is called a *phrase* here. Ids sort by their dates, so comparing two says which
+ * op is earlier.
  *
- * After a phrase has stepped down, nodes write a *binding*: a revocation with its cut at that step down, so that the
- * phrase cannot backdate an admission. `lastingKeys` are a person's devices and phrases, present or former, without its
- * invites.
+ * After a phrase has stepped down, nodes write a *binding*: a revocation that keeps only the phrase's ops up to that
+ * step down, so that it cannot backdate an admission. A revocation's *cut*, or `tips`, names the last ops that it
+ * keeps. `lastingKeys` are a person's devices and phrases, present or former, without its invites.
  */
 import { compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
@@ -23,7 +25,7 @@ interface Change {
 
 /**
  * The keys that the readmission of this member brings back. A key that has gone alone returns only if `member` is that
- * very key. It then brings no other back, unless it may return for its person.
+ * very key. It then returns without the others, unless it was its person's last device, and has stepped down.
  */
 export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
   if (isBarred(system, member)) return [member];
@@ -33,9 +35,12 @@ export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
 }
 
 /**
- * Whether the key has gone alone, and may not ask to come back for its person. A device that has stepped down may, as
- * after it has left without the oldest phrase. But it may not if another device of its person has outlasted it, or a
- * thief could sign a stolen phone out, and return as its owner.
+ * Whether the key has gone alone, and may not ask to come back for its person. A phrase may not, and neither may a
+ * device that another key has removed.
+ *
+ * Say Ben leaves without his oldest phrase, which therefore stays in the store. His laptop steps down alone, and may
+ * ask, because it was his last device. His phone, which had stepped down earlier, may not. Otherwise a thief could sign
+ * a stolen phone out, and return as its owner.
  */
 function isBarred(system: SystemState, key: PubKey): boolean {
   if (!hasGoneAlone(system, key)) return false;
@@ -66,7 +71,8 @@ export function returningKeyOf(system: SystemState, member: PubKey): PubKey | un
 /** Whether the key has left or was removed without its person. */
 export function hasGoneAlone(system: SystemState, key: PubKey): boolean {
   const change = system.isFormerMember(key) ? system.lastChangeOf(key) : undefined;
-  // A key can also be former because its admission is cut. It has then neither left nor been removed.
+  // A key can also be former because the revocation of another key has undone its admission. It has then neither left
+  // nor been removed.
   if (change?.kind !== "revocation") return false;
 
   if (isRemovedAlone(system, key)) return true;
@@ -115,23 +121,22 @@ export function hasDeletedAccount(system: SystemState, member: PubKey): boolean 
 }
 
 /**
- * Whether the person has left, and has done so on this device. Leaving revokes the other devices, and any of those may
- * be stolen.
+ * Whether the person has left, and has done so on this device. Only this device steps down then. The others are
+ * revoked, and any of those may be stolen.
  */
 export function hasLeftOn(system: SystemState, device: PubKey): boolean {
   return hasLeft(system, device) && endingsOf(system, device).every((each) => isStepDown(system, each));
 }
 
 /**
- * Whether a key has stepped down before one of `others` ended. When a person leaves, the last two keys step down: the
- * phrase, and then one device. So a device that any key has outlasted has signed out, and a phrase that another phrase
- * has outlasted was replaced. A key that is still present outlasts either.
+ * Whether one of `others` has *outlasted* the key: it still had its role when the key stepped down. When a person
+ * leaves, the last two keys step down: the phrase, and then one device. So a device that any key has outlasted has
+ * signed out, and a phrase that another phrase has outlasted was replaced. A key that is still present outlasts either.
  */
 function isOutlasted(system: SystemState, key: PubKey, others: readonly PubKey[]): boolean {
   const [end] = endingsOf(system, key);
   const outlasts = (other: PubKey): boolean => {
     const isPresent = !system.isFormerMember(other);
-    // The caller's `change` is an ending, so `end` is defined, and that test only narrows its type.
     if (end === undefined || isPresent) return true;
     if (isPhrase(system, key) && !isPhrase(system, other)) return false;
 

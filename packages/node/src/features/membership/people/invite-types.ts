@@ -1,16 +1,18 @@
 /**
- * What a caller asks of a new invite, and what it gets. The feature `joining` makes invites, and `People` asks it for
- * one to add a device. The types are here because `people` is the lower feature, and cannot import from it.
+ * What a caller asks of a new invite, and what it gets. The *newcomer* is the node that joins with it. The feature
+ * `joining` makes invites, and `People` asks it for one to add a device. The types are here because `people` is the
+ * lower feature, and cannot import from it.
  */
 import type { Hash, PubKey } from "@lattice/model";
 import type { Scope } from "@lattice/net";
 import type { Role } from "@lattice/systemstore";
 
 export interface NewInvite {
+  /** The role that the newcomer gets. */
   readonly role: Role;
   /** 0 means the default of seven days. */
   readonly expiresInMs: number;
-  /** The newcomer joins the inviter's own person. */
+  /** The newcomer becomes another device of the inviter's own user, and not a new person. */
   readonly isForDevice?: boolean;
   /** How many people it admits. Default: one. */
   readonly uses?: number | undefined;
@@ -25,11 +27,9 @@ export interface MadeInvite {
   readonly expiresMs: number;
   /** The token has private addresses, but no public one. */
   readonly isLocal: boolean;
-  /** The token has an address that a page can dial. */
+  /** The token has an address that a web page can dial. */
   readonly isForPages: boolean;
-  /**
-   * How far the best of the token's addresses reaches, such as this machine or the internet. Undefined if it has none.
-   */
+  /** How far the token's best address reaches, such as this machine or the internet. Undefined if it has none. */
   readonly scope?: Scope | undefined;
   /** The other members that the token names. Each can let the newcomer in, as soon as the invite has synced to it. */
   readonly helpers: readonly { peer: PubKey; addresses: readonly string[] }[];

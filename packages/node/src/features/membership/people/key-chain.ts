@@ -1,9 +1,15 @@
 /**
  * Writes to a root store with a key that is not this node's: that of an invite, or a recovery key (people.md §3, §4).
  *
+ * A *root* is a store without a parent, which holds the members. An *intention* is one signed write, and a key's
+ * *chain* is the sequence of its intentions. An intention *cites* others by naming them as its parents. A node's own
+ * writes are *unsent* until a peer may see them, and until then it can *redate* them: correct their dates, which
+ * changes their ids.
+ *
  * The kernel signs only with the node's own key. So these functions find the end of the other key's chain, sign
- * intentions that continue it, and add them to the log as if a peer had sent them. In a join, only the newcomer has the
- * key: the member finds the end, the newcomer signs, and the member adds the result to its log.
+ * intentions that continue it, and add them to the log as if a peer had sent them. In a join, only the *newcomer*, the
+ * node that joins, has the key: the member finds the end, the newcomer signs, and the member adds the result to its
+ * log.
  */
 import type { Offered, Store } from "@lattice/kernel";
 import {
@@ -26,7 +32,7 @@ import { weaver, type sync } from "@lattice/proto";
 /** One intention that is still to be signed. */
 export interface Step {
   readonly op: weaver.Ops["op"];
-  /** Further intentions that it must have as parents, such as the tips that a revocation keeps. */
+  /** Further intentions that it must have as parents, such as the last writes that a revocation keeps. */
   readonly cites?: readonly IntentionId[];
 }
 
@@ -37,7 +43,8 @@ export function systemStep(op: weaver.SystemOp["op"], cites: readonly IntentionI
 
 /** Says where the key's next intention goes. */
 export function chainEndOf({ history, system }: Store, key: PubKey, nowMs: number): sync.ChainEnd {
-  // A chain begins at the genesis. If it has forked, the latest branch goes on, which has the greatest id.
+  // A chain begins at the *genesis*, the store's first write. Two holders of the key may have given it several
+  // branches, whose ends are the `tips`. The latest branch goes on, which has the greatest id.
   const genesis = history.genesis.intention;
   const last = history.local.tips(key).reduce((a, b) => (compareBytes(a.id, b.id) > 0 ? a : b), genesis);
 
@@ -47,16 +54,13 @@ export function chainEndOf({ history, system }: Store, key: PubKey, nowMs: numbe
     .tips()
     .reduce((most, { id }) => (idTimestamp(id) > most ? idTimestamp(id) : most), hlcFromMs(nowMs));
 
-  // The chain cites the key's last grant, so that a node which has the chain also has that.
+  // The chain cites the last op that has given the key a role, so that a node which has the chain also has that.
   const lastGrant = system.standingOf(key)?.terms.at(-1);
   const grants = lastGrant === undefined ? [] : [lastGrant.id];
   return { prev: last.id, prevSeq: last.seq, grants, timestamp: latest + 1n };
 }
 
-/**
- * Signs one intention for each step. The first continues the chain at `end`, and each further one follows one tick
- * later.
- */
+/** Signs one intention for each step. The first continues the chain at `end`, and the others follow a tick apart. */
 export function signChain(
   signer: Signer,
   steps: readonly Step[],
@@ -96,10 +100,7 @@ export function assertMayDateChain({ history: { unsent }, gate }: Store): void {
   if (!unsent.isEmpty) gate.assert("device-write");
 }
 
-/**
- * The chain is in the log as soon as this returns its promise. That resolves with the accepted ids, once they are on
- * disk.
- */
+/** The chain is in the log as soon as this returns. The promise resolves with the accepted ids, once on disk. */
 export async function ingestChain(root: Store, chain: readonly Offered[]): Promise<IntentionId[]> {
   // The chain may cite unsent writes of this node. They are released, because redating them would change their ids. The
   // release is not awaited first, so that the chain is in the log before this returns.

@@ -1,10 +1,12 @@
 /**
  * Makes and reads invites (people.md §3, §6).
  *
- * The secret in an invite's token is the seed of a key. The inviter admits that key with the invite's
- * role, and the newcomer signs its own admission with it. Like any key, it signs a *consent* to its person. That is the
- * inviter's person if the invite adds a device. Otherwise the invite's key is its own person, and its user founds a new
- * one.
+ * The secret in an invite's token is the private half of a key. The inviter admits that key with the invite's role, and
+ * the node that joins, the *newcomer*, signs its own admission with it.
+ *
+ * A *person* is the group of keys of one user. Like any key, the invite's key signs a *consent*: its agreement to
+ * belong to a person. That is the inviter's person if the invite adds a device. Otherwise the invite's key is its own
+ * person, and its user founds a new one.
  */
 import type { Store } from "@lattice/kernel";
 import { assert, defined, type IntentionId, type PubKey } from "@lattice/model";
@@ -46,8 +48,8 @@ export function consentOfInvite(system: SystemState, key: PubKey): weaver.Consen
 }
 
 /**
- * Whether the invite adds a device to its maker's person. The grant of a key has a `person` only if that is not the key
- * itself.
+ * Whether the invite adds a device to its maker's person. Only then does its *grant*, the op that gave it a role, name
+ * a `person`.
  */
 export function isForDevice(system: SystemState, { key }: Pick<InviteState, "key">): boolean {
   return key !== undefined && system.inviteTermOf(key as PubKey)?.person !== undefined;

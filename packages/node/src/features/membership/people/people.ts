@@ -1,13 +1,16 @@
 /**
  * The person that this node belongs to (people.md). Service.
  *
- * A person is a group of keys in a root store: devices, invites, and the *recovery keys* that a recovery phrase opens.
- * This feature saves two facts about its person, for all stores: the name, and the public key of the phrase, but not
- * the phrase itself. A phrase *covers* a store while it has a recovery key there. Without being asked, this feature
- * also writes the name and a recovery key to stores that lack them, and ends the invites that are over.
+ * A *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user there:
+ * devices, invites, and the *recovery keys* that a recovery phrase opens. This feature saves two facts about its
+ * person, for all stores: the name, and the public key of the phrase, but not the phrase itself. A phrase *covers* a
+ * store while it has a recovery key there. Without being asked, this feature also writes the name and a recovery key to
+ * stores that lack them, and ends the invites that are over.
  *
- * An invite is a key too. To *withdraw* it only makes members refuse it. To *close* it is to revoke its key, with a
- * cut.
+ * An invite is a key too. To *withdraw* it only makes members refuse it. To *close* it is to revoke its key. A
+ * revocation names the key's last writes that count, and *cuts* all others: they lose their effect. A store of an
+ * earlier release is *migrated* once an admin's node has given it today's rules. Until then, it takes no new phrase or
+ * device.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -56,13 +59,14 @@ export interface PeopleOptions {
   readonly connector: Connector;
   readonly membership: Membership;
   readonly admissions: { invite(root: Store, invite: NewInvite): Promise<MadeInvite> };
-  readonly account: { readonly exists: boolean; adoptPhrase(phrase: string): Promise<void> };
+  readonly account: { readonly exists: boolean; adoptPhrase(phrase: string, force?: boolean): Promise<void> };
 }
 
 export interface NewPerson {
+  /** The words of the recovery phrase. */
   readonly phrase: string;
   readonly name?: string | undefined;
-  /** Allows it even if the node has another phrase. The stores that have the other one keep it. */
+  /** Takes the phrase even if the node has another one. The stores that have the other one keep it. */
   readonly force?: boolean | undefined;
 }
 
@@ -82,13 +86,13 @@ export class People implements NodeFeature {
     return this.#phraseKey !== undefined;
   }
 
-  /** This node, as a store that it creates or joins gets to know it. */
+  /** What a store that this node creates or joins learns about it: its key, its names and its phrase's public key. */
   get newcomer(): Newcomer {
     const { signer, random, name } = this.#options;
     return { signer, random, name: name.value, personName: this.name, phraseKey: this.#phraseKey };
   }
 
-  /** Draws a phrase. The node does not use it until it is given to `create`. Nothing here needs the `async`. */
+  /** Draws a phrase. The node does not use it until it is given to `create`. */
   async newPhrase(): Promise<string> {
     return newPhrase(this.#options.random);
   }
@@ -100,7 +104,8 @@ export class People implements NodeFeature {
   async create({ phrase, name, force }: NewPerson): Promise<Store[]> {
     if (name) checkName(name, "person");
     const { publicKey } = keysOfPhrase(phrase);
-    await this.#options.account.adoptPhrase(phrase);
+    // The node may have made an account by itself, with a phrase of its own. It then moves to this phrase's account.
+    await this.#options.account.adoptPhrase(phrase, force);
     this.assertMayUse(publicKey);
     if (force !== true && this.#hasOtherPhrase(publicKey))
       throw new LatticeError(
@@ -127,7 +132,10 @@ export class People implements NodeFeature {
       );
   }
 
-  /** A phrase that no store can take before its migration would only seem to protect the user. */
+  /**
+   * Throws if this node has stores, but none has the phrase, and none is migrated and so could take it. The phrase
+   * would only seem to protect the user.
+   */
   assertMayCover(phraseKey: Uint8Array): void {
     const roots = this.roots();
     if (!roots.some((root) => isMigrated(root) || isCovered(root, phraseKey))) roots.forEach(assertMigrated);
@@ -145,8 +153,7 @@ export class People implements NodeFeature {
 
   /** Adds this node's phrase, which must exist, to its person. Returns false if the store does not allow that. */
   async cover(root: Store): Promise<boolean> {
-    // `gate.check` returns the block that stops an action, if any. A "device-write" is an op about this node's own
-    // person.
+    // A "device-write" is an op about this node's own person, which even a reader may write.
     if (!isMigrated(root) || !root.system.isMember(root.author) || root.gate.check("device-write"))
       return false;
     await addPhrase(root, {
@@ -199,14 +206,15 @@ export class People implements NodeFeature {
     return roster.mayRevoke(author, device);
   }
 
+  /** The warnings for the store's status. A store from before people existed has none. */
   findings(root: Store): Reason[] {
     if (!root.system.hasPeople()) return [];
     return [...strangeKeys(root), ...devicesWithLowerRole(root)];
   }
 
   /**
-   * This node has let a newcomer in, which may have used up an invite. If this node has made that invite, it closes it
-   * without a sync.
+   * A node that has just joined may have used up an invite. If this node has made that invite, it closes it without a
+   * sync.
    */
   onAdmitted(root: Store): Promise<unknown> {
     return this.#closeInvites(root, { isSynced: false });
@@ -242,8 +250,8 @@ export class People implements NodeFeature {
     const { clock, random, connector, membership } = this.#options;
     if (!mayWriteUnasked(root)) return;
 
-    // A keeper admits newcomers too, so one that is not in sync may have uses that this node has not seen. The closing
-    // of a withdrawn ticket then waits.
+    // A *keeper*, a server that stores the team's encrypted writes, lets people in too. If a keeper or a member is not
+    // in sync, it may have uses that this node has not seen. The closing of a withdrawn invite may then wait.
     const isApart = (key: PubKey): boolean => connector.session(root, key)?.isSame !== true;
     const lacksKeeper = membership.keepersOf(root).some(isApart);
     const lacksPeer = membership.peersOf(root).some(isApart);
@@ -293,7 +301,7 @@ function assertMayAddDevice(root: Store): void {
   assertMigrated(root);
 
   if (freePlaces(root) <= 0) {
-    const text = reason`a person can have ${String(DEVICES_MAX)} devices and phrases: remove one first; ${advice("list-devices", "see the list of devices")}`;
+    const text = reason`a person can have ${String(DEVICES_MAX)} devices and phrases: remove one first; ${advice("list-members", "see the list of devices")}`;
     throw new LatticeError("failed-precondition", coded("too-many-devices", {}, text));
   }
 }
@@ -316,10 +324,7 @@ function devicesWithLowerRole(root: Store): Reason[] {
   });
 }
 
-/**
- * Whether this node's person shows under this name, and an op that counts has given it to the person or to one of its
- * devices.
- */
+/** Whether this node's person shows under this name, because of an op that counts. */
 function hasName({ system, author }: Store, name: string): boolean {
   // The name may also show although its op is cut. It is then written again.
   const counts =
@@ -330,7 +335,7 @@ function hasName({ system, author }: Store, name: string): boolean {
 /**
  * Only a root has people, so this is false for a child store. The action is "device-write" and not "automatic-write",
  * because a reader may write about its own person too. After the restore of a backup, the node may lack some of its own
- * writes, and a new one would fork its chain.
+ * writes, and a new one would conflict with them.
  */
 function mayWriteUnasked({ system, gate, author }: Store): boolean {
   return (

@@ -1,10 +1,13 @@
 /**
  * Replaces the recovery phrase of this node's person in all its root stores (people.md §4). Service.
  *
- * A phrase has a *recovery key* in each store, and *covers* the store while that key has a role. In each store, the new
- * phrase gets a key first, and then the old keys end. This node can revoke only a key that it outranks. Any other must
- * *step down*: give up its role with an op of its own, which needs the old phrase. A store in which that fails does not
- * stop the others.
+ * A *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user. A phrase
+ * has a *recovery key* in each root, and *covers* the store while that key has a role. In each store, the new phrase
+ * gets a key first, and then the old keys end.
+ *
+ * This node can revoke only a key that it *outranks*, which usually means a key that came after this device. Any other
+ * must *step down*: give up its role with an op of its own, which needs the old phrase. A store in which that fails
+ * does not stop the others.
  */
 import { writeRevocation, type Store } from "@lattice/kernel";
 import {
@@ -73,7 +76,7 @@ export class PhraseReplacement {
       if (store !== undefined && !ownRoots.includes(store)) continue;
       const lines = store
         ? await this.#replaceIn(store, phraseKey, old).catch((error: unknown) => [
-            reason`${gapIn(store, phraseKey)}: ${reasonOf(error)}`,
+            reason`${stateAfterFailure(store, phraseKey)}: ${reasonOf(error)}`,
           ])
         : [reason`the new phrase may not cover it, and an old one may still work: ${problem}`];
       const name = catalog.nameOf(entry) || shortForm(formatStoreId(entry.row.id));
@@ -99,16 +102,13 @@ export class PhraseReplacement {
 }
 
 /** Says how a replacement that has failed leaves the store. */
-function gapIn(root: Store, phraseKey: Uint8Array): string {
+function stateAfterFailure(root: Store, phraseKey: Uint8Array): string {
   if (!root.isOpen || isCovered(root, phraseKey)) return "it may keep an old phrase";
   const hasOld = root.system.recoveryKeyOf(root.author) !== undefined;
   return `the new phrase does not cover it${hasOld ? ", and the old one still works" : ""}`;
 }
 
-/**
- * Ends recovery keys of this node's person. `actor` is the key of the old phrase if
- * that was given, and otherwise this node's. Returns what is left to do.
- */
+/** Ends recovery keys of this node's person, and returns what is left to do. `actor` is the old phrase or this node. */
 export async function retireKeys(
   root: Store,
   oldKeys: readonly PubKey[],
@@ -118,23 +118,25 @@ export async function retireKeys(
   const leftToDo: Reason[] = [];
   for (const key of oldKeys) {
     const ending = { member: key, role: Role.UNSPECIFIED, nonce: random.bytes(NONCE_BYTES) };
-    // A revocation is preferred, because it has a cut, and a step down has none.
+    // A revocation is preferred, because it has a *cut*: it names the key's last writes that count. A step down has
+    // none, so a backdated op would still count.
     if (roster.mayRevoke(author, key)) {
       // `isOfDevice` says that the key goes alone, and stays out if its person is ever readmitted. A recovery key has
       // no role in child stores, so they need no cuts.
       await writeRevocation(root, { ...ending, children: [], isOfDevice: true });
     } else if (equalBytes(actor.key, key)) {
-      // Only a step down that another member writes for a key needs a signature of its own.
+      // `signature` is only for a step down that another member writes on a key's behalf. Here the key writes its own.
       const stepDown = { ...ending, signature: new Uint8Array(0) };
       await actor.write([systemStep({ oneofKind: "stepDown", stepDown })]);
-      // Only a revocation keeps a key from backdating its ops. A higher key writes that later, without being asked. But
-      // no key outranks the one that has signed the genesis.
+      // Only a revocation keeps a key from backdating its ops. A node that outranks the key writes one later, without
+      // being asked. But no key outranks the one that has signed the *genesis*, the store's first write.
       if (equalBytes(key, root.history.genesis.intention.author))
         leftToDo.push(
           reason`the old phrase has created the store, so modified software can still use it: if it has leaked, ${advice("copy-store", "copy the store")}`,
         );
     } else {
       const name = shortForm(key);
+      // The *seniors* are other devices or people that can revoke the key.
       const seniors = turnToSeniors(root, [key]);
       const otherwise = seniors ? reason`${seniors} to remove it and keep your devices` : COPY_WITHOUT;
       leftToDo.push(

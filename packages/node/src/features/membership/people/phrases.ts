@@ -2,9 +2,10 @@
  * Adds a recovery phrase to this node's person in a root store, and finds the keys that a phrase has there
  * (people.md §4).
  *
- * A phrase has a *recovery key* of its own in each store. That key's admission holds its seed, sealed for the
- * `phraseKey`, which is the public key of the phrase. It also holds a *tag*, a hash by which it is found. A phrase
- * *covers* a store while its recovery key has a role there.
+ * A *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user. A phrase
+ * has a *recovery key* of its own in each root. That key's admission holds its secret, encrypted for the `phraseKey`,
+ * which is the public key of the phrase. The admission also holds a *tag*, a hash by which the phrase finds the key. A
+ * phrase *covers* a store while its recovery key has a role there.
  */
 import { assertEffect, type Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -37,8 +38,8 @@ export function recoveryKeysFor({ system, author, genesisHash }: Store, phraseKe
  */
 export function isKnownPhrase({ system, genesisHash }: Store, phraseKey: Uint8Array): boolean {
   const tag = boxTag(phraseKey, genesisHash);
-  // Most keys have no tag. `?? key` only gives `equalBytes` some bytes that do not match.
-  return system.allKeys().some((key) => equalBytes(recoveryOf(system, key)?.tag ?? key, tag));
+  const recoveries = system.allKeys().flatMap((key) => recoveryOf(system, key) ?? []);
+  return recoveries.some((each) => equalBytes(each.tag, tag));
 }
 
 export function isCovered(root: Store, phraseKey: Uint8Array): boolean {
@@ -46,11 +47,11 @@ export function isCovered(root: Store, phraseKey: Uint8Array): boolean {
 }
 
 /**
- * Does nothing if the phrase covers the store already. The new key ranks like a new device, because a thief could claim
- * any higher rank too.
+ * Does nothing if the phrase covers the store already. A key can remove only the younger keys of its person, so the new
+ * one cannot remove the present devices. If it could, a thief with one device could add a phrase, and remove all
+ * others.
  */
 export async function addPhrase(root: Store, { actor, phraseKey, random }: Adding): Promise<void> {
-  // Making the key has no effect on the store, so it does not matter that this comes before the check.
   const recovery = newRecoveryKey(phraseKey, random);
   if (isCovered(root, phraseKey)) return;
 

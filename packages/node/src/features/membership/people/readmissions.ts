@@ -2,11 +2,10 @@
  * Recognizes people who come back to a root store after they have left or were removed (people.md §5).
  *
  * A former member may ask to join on a device that the store has never seen. It is then known only by the *tag* of its
- * recovery phrase: a hash that the request carries, and that the log has beside each recovery key. A `Term` is one
- * grant of a role to a key.
- *
- * The code that answers a join asks all three questions. A *readmission* is an admin's grant that brings a former key
- * back.
+ * recovery phrase: a hash that the request carries, and that the log has beside each *recovery key*, the key that a
+ * phrase opens. A *person* is the group of keys of one user, and a *root* is the store that holds the members. A `Term`
+ * is one grant of a role to a key. A *readmission* is an admin's grant that brings a former key back. A grant is *cut*,
+ * and does not count, if its author was removed as of an earlier time.
  */
 import { equalBytes, type PubKey } from "@lattice/model";
 import { KeyKind, remainingRole, Role, type SystemState } from "@lattice/systemstore";
@@ -37,9 +36,9 @@ export function formerPhraseWith(system: SystemState, tag: Uint8Array): PubKey |
 /**
  * The id of the key's last readmission, if it has had one.
  *
- * Such a grant has `isReturn`, which says that it lifts earlier revocations. A grant without that ends as the earlier
- * ones have, and brings nobody back. But a promotion after a lower role has `isReturn` too, so all earlier grants must
- * also have left no role, which is `Role.UNSPECIFIED`.
+ * Such a grant has `isReturn`, which says that the earlier revocations do not apply to it. Without the flag, they end
+ * the new grant too, so it brings nobody back. But a promotion after a lower role has `isReturn` too, so all earlier
+ * grants must also have left no role, which is `Role.UNSPECIFIED`.
  */
 export function readmissionOf(system: SystemState, key: PubKey): Uint8Array | undefined {
   const terms = system.standingOf(key)?.terms ?? [];
@@ -49,8 +48,8 @@ export function readmissionOf(system: SystemState, key: PubKey): Uint8Array | un
 }
 
 /**
- * The number of the key's grants, including those that have ended. A grant that lies beyond a cut does not count. If
- * the number rises after a request to come back, an admin has answered that request.
+ * The number of the key's grants, including those that have ended. A grant that is cut does not count. If the number
+ * rises after a request to come back, an admin has answered that request.
  */
 export function grantCountOf(system: SystemState, key: PubKey): number {
   return system.standingOf(key)?.terms.length ?? 0;

@@ -2,15 +2,16 @@
  * Recovers a person on this node without any other member, from a copy of the store that the node has imported
  * (people.md §4).
  *
- * The user's recovery phrase opens a recovery key, whose sealed seed is in the log. That key admits this node as a
- * device of its person, in this node's own copy. A join does this as a last resort, because the members know nothing of
- * the new device until it reaches one of them.
+ * The user's recovery phrase opens a *recovery key*, whose secret is in the log, in an encrypted *box*. That key admits
+ * this node as a device of its *person*, the group of that user's keys, in this node's own copy. A join does this as a
+ * last resort, because the members know nothing of the new device until it reaches one of them.
  */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, type Clock } from "@lattice/model";
-import { keyActor } from "./actor.ts";
-import { boxTag, recoveryKeysOf, recoveryKeysWith } from "./boxes.ts";
+import type { Clock } from "@lattice/model";
+import { findActor } from "./actor.ts";
+import { recoveryKeysOf, recoveryOf } from "./boxes.ts";
 import { admission, type Newcomer } from "./enrolment.ts";
+import { judgeCopy } from "./judge-copy.ts";
 import { keysOfPhrase, openBox } from "./phrase/phrase.ts";
 
 /**
@@ -22,29 +23,22 @@ export async function recoverFromCopy(
   phrase: string,
   { signer, name, clock }: Newcomer & { readonly clock: Clock },
 ): Promise<boolean> {
-  const { system, genesisHash } = root;
+  const { system, author, genesisHash } = root;
   const keys = keysOfPhrase(phrase);
-  const isKnown = system.admissionOf(root.author) !== undefined;
-  if (isKnown) {
-    // A node that the copy knows is not admitted again, even if it was removed. But an earlier recovery may have
-    // crashed after the admission, and left an encrypted store `locked`, without its keys. The caller then goes on if
-    // the phrase belongs to this node's person. Unlike below, the seed signs nothing, so it is enough that a box opens.
-    if (!root.gate.find("locked")) return false;
-    return recoveryKeysOf(system, root.author).some(
-      ({ sealed }) => openBox(keys, sealed, genesisHash) !== undefined,
-    );
-  }
+  const actor = findActor(root, phrase, clock);
+  const verdict = judgeCopy({
+    knowsNode: system.admissionOf(author) !== undefined,
+    isLocked: root.gate.find("locked") !== undefined,
+    // A forged box could open to some other key. That does no harm here, because this fact makes no key sign.
+    isOwnPhrase: recoveryKeysOf(system, author).some(({ sealed }) => openBox(keys, sealed, genesisHash)),
+    opensKey: actor !== undefined,
+  });
+  if (verdict !== "admit") return verdict === "fetch-keys";
 
-  // The log has a *tag* beside each recovery key, which is a hash of the phrase's public key. Anybody can copy a tag,
-  // or seal a seed for that public key. So each key with the tag is tried, and the seed must be that of this very key.
-  for (const { key, consent, sealed } of recoveryKeysWith(system, boxTag(keys.publicKey, genesisHash))) {
-    const recovery = openBox(keys, sealed, genesisHash);
-    if (recovery === undefined || !equalBytes(recovery.publicKey, key)) continue;
-
-    const seat = { genesisHash, person: consent.person, role: system.roleNow(key) };
-    await keyActor(root, recovery, clock).write([admission(signer, seat, { name })]);
-    // The admission may not be enough, as when the person has too many devices.
-    return system.isMember(root.author);
-  }
-  return false;
+  const { person } = recoveryOf(system, actor!.key)!.consent;
+  await actor!.write([
+    admission(signer, { genesisHash, person, role: system.roleNow(actor!.key) }, { name }),
+  ]);
+  // The admission may not be enough, as when the person has too many devices.
+  return system.isMember(author);
 }

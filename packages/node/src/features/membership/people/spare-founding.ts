@@ -2,9 +2,12 @@
  * Keeps the removal of a store's first device from undoing the creation of that store (people.md §5).
  *
  * A user can remove a device as of an earlier time, such as that of a theft, and its later writes then lose their
- * effect. If that time is too early, it would also cut the *founding*: the first writes of the first device, which give
- * a team or an account its name, level, encryption keys, child store and keeper. So the time moves to the end of the
- * founding. The rules are strict, so that a thief can hide no write in it.
+ * effect. This file calls those writes *cut*. If that time is too early, the removal would also cut the *founding*: the
+ * first writes of the first device, which set the store up. They give it its name, its version of the protocol,
+ * encryption keys, a child store, and a *keeper*, the server that stores its writes. So the time moves to the end of
+ * the founding. The rules are strict, so that a thief can hide no write in it.
+ *
+ * Say Ann creates a team on Tuesday, and removes her laptop as of Monday. The team keeps its name and its keeper.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, hlcToMs, idTimestamp, type PubKey } from "@lattice/model";
@@ -16,8 +19,8 @@ import { writeOf } from "./write-of.ts";
 /** The kinds of op that a founding may have once: the store's name, a child store and a keeper. */
 const ONCE = new Set(["setName", "childAdd", "keeper"]);
 /**
- * The kinds that it may have several times: encryption keys, an account's notes, raises and names of members. Only the
- * first op of each kind moves the end of the founding, so that a thief cannot extend it with more of them.
+ * The kinds that it may have several times: encryption keys, an account's notes, raises of a version, and names. Only
+ * the first op of each kind moves the end of the founding, so that a thief cannot extend it with more of them.
  */
 const REPEATED = new Set(["key", "note", "setSchema", "setMemberName"]);
 
@@ -40,9 +43,9 @@ export function spareFounding(
 }
 
 /**
- * The founding is the start of the device's chain, for at most `FOUNDING_MS` after the store's first op. Any other
- * write ends it, so that a thief can hide none behind a later name or keeper. Returns the time just after it, or
- * `-Infinity` if it is empty.
+ * The founding is the start of the device's writes, for at most `FOUNDING_MS` after the store's first op. Any write
+ * that `ONCE` and `REPEATED` do not allow ends it, so that a thief can hide none behind a later name or keeper. Returns
+ * the time just after it, or `-Infinity` if it is empty.
  */
 function foundingEndMs(root: Store, ops: readonly SystemOpAt[], device: PubKey): number {
   const deadlineMs = hlcToMs(idTimestamp(ops[0]!.id)) + FOUNDING_MS;
@@ -58,14 +61,16 @@ function foundingEndMs(root: Store, ops: readonly SystemOpAt[], device: PubKey):
     const { seq } = writeOf(root, each.id).intention;
     const isFirstOfKind = !seenKinds.has(kind);
     const belongs = REPEATED.has(kind) || (ONCE.has(kind) && isFirstOfKind);
-    // The list has only system ops, so a gap in the sequence numbers is a write of another sort.
+    // The list has only *system ops*, which manage the store. So a gap in the sequence numbers is a write of another
+    // sort.
     const followsOtherWrite = seq > nextSeq;
     if (!belongs || followsOtherWrite || atMs > deadlineMs) break;
 
     // A cut keeps the writes before its time, so the end is just after the op.
     if (isFirstOfKind) endMs = Math.max(endMs, atMs + 1);
     seenKinds.add(kind);
-    // The first raise of the level also writes the fence, which takes a sequence number but is not a system op.
+    // The first raise of a version comes with a *fence*, a write which pauses outdated software. It has a sequence
+    // number, but no system op.
     nextSeq = seq + (each === firstRaise ? 2 : 1);
   }
   return endMs;

@@ -2,12 +2,13 @@
  * Makes the revocations that close a ticket (people.md §3).
  *
  * A *ticket* is an invite that is a key, and only admits others. A *use* is one such admission. Any holder of the token
- * could backdate a use, so members write a *closing*, which names the uses that count. Closings add up, so any key that
- * outranks the ticket may write one.
+ * could backdate a use, so members write a *closing*, which names the uses that count. A closing is a revocation of the
+ * ticket, and its *cut* lists those uses as `tips`. A use counts if any closing keeps it, so two closings at once evict
+ * nobody. Therefore every key that may revoke the ticket may close it.
  *
- * A `Term` is one grant of a role to a key. A ticket's grant has a `person` only if the ticket adds a device to that
- * person. The device is then *unconfirmed* until an older key of that person closes the ticket, and such a closing
- * overrides all others.
+ * The `root` is the store that holds the members, and a *person* is the group of keys of one user. A `Term` is one
+ * grant of a role to a key. A ticket's grant has a `person` only if the ticket adds a device to that person. The device
+ * is then *unconfirmed* until an older key of that person closes the ticket, and such a closing overrides all others.
  */
 import type { Store } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
@@ -36,14 +37,16 @@ interface Use {
   readonly id: IntentionId;
   /** The key that it admits. */
   readonly member: PubKey;
+  /** Its op. */
   readonly admit: weaver.Admit;
   /** False if it is invalid, or if the closings so far have not kept it. */
   readonly counts: boolean;
 }
 
 /**
- * Keeps the uses that have arrived first on this node, up to the ticket's limit, because their dates could be false. It
- * also keeps those that admit the `spared` keys, because a thief's use may have arrived before them.
+ * Keeps the uses that have arrived first on this node, up to the ticket's limit, because their dates could be false. A
+ * thief's use may be among those. So it also keeps the uses that admit the `spared` keys, which the caller wants to
+ * stay.
  */
 export function ticketClosing(
   root: Store,
@@ -90,9 +93,9 @@ function allowedUses(
   // The earlier closings have chosen the uses that count.
   if (!owesClosing(root, term)) return counting;
 
-  // This closing confirms the device. An admin that has seen the token could have added a device of its own, and closed
-  // the ticket on that. So the use must be the first valid one, and all earlier closings must have kept it. Otherwise
-  // this closing keeps no use, and so confirms no device.
+  // This closing confirms the device. An admin that has seen the token could have added a device of its own, and
+  // written a closing that keeps only that device. So the use must be the first valid one, and all earlier closings
+  // must have kept it. Otherwise this closing keeps no use, and so confirms no device.
   const first = uses.find(({ id, admit }) => verifyUse(admit, { genesisHash, ticket, id }));
   if (first === undefined) return [];
   const keepsFirst = ({ cut }: weaver.Revocation): boolean =>
@@ -108,7 +111,6 @@ export function closingThatKeeps(
 ): Step[] {
   const count = Math.max(1, Math.ceil(ids.length / CUT_TIPS_MAX));
   return Array.from({ length: count }, (_, at) => {
-    // No rule needs the tips sorted. Sorting only makes their order independent of the caller's.
     const tips = ids.slice(at * CUT_TIPS_MAX, (at + 1) * CUT_TIPS_MAX).sort(compareBytes);
     const closing = {
       member: ticket,
@@ -120,15 +122,16 @@ export function closingThatKeeps(
       // With this flag, the revocation ends only the key's grants as a ticket, and its tips name single uses.
       isClosing: true,
     };
-    // A revocation counts only if its tips are also parents of its intention, so the step cites them.
+    // A revocation counts only if the write that carries it also has the tips as parents. The second argument adds
+    // them.
     return systemStep(revocationOp(root, closing, tips), tips);
   });
 }
 
 /**
  * Finds the use with which a key has joined, if that use does not count, as after a closing that had not seen it.
- * Another closing can then keep it. The use has admitted either the key itself, or a recovery key which has then
- * admitted the key.
+ * Another closing can then keep it. The use has admitted either the key itself, or the *recovery key* of the user's
+ * phrase, which has then admitted the key.
  */
 export function cutUseOf(system: SystemState, key: PubKey): { ticket: PubKey; id: IntentionId } | undefined {
   const admitter = admitterIfCut(system, key);
@@ -179,7 +182,8 @@ function isSenior(system: SystemState, key: PubKey, { person, id, role }: weaver
 }
 
 /**
- * Whether the use fits this grant of the ticket: it joins the grant's person, or founds its own if the grant has none.
+ * Whether the use fits this grant of the ticket: the admitted key joins the grant's person. If the grant names none,
+ * that key must found a person of its own.
  */
 function isUnder({ admit, member }: Use, { person = member }: weaver.Term): boolean {
   return admit.consent !== undefined && equalBytes(admit.consent.person, person);

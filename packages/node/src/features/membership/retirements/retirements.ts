@@ -1,12 +1,16 @@
 /**
- * Keeps room for a person's next recovery, by *retiring* unused devices: removing them without being asked
- * (people.md §4). Service.
+ * Keeps room for a person's next recovery, by *retiring* unused devices: removing them without being asked (people.md
+ * §4). Service.
  *
  * A recovery adds a device with the person's recovery phrase, and often leaves a dead one behind, such as a browser
  * whose data was cleared. Only `DEVICES_MAX` keys of a person get sessions, so a device beyond that limit cannot sync,
  * not even to remove another. Therefore each recovery makes room for the next ones, while the user has given the
- * phrase. This feature also warns a person who has many devices. And it tells admins when a removal has ended the
- * invite for a group.
+ * phrase.
+ *
+ * The limit applies in each *root*: in each team, and in the *account*, which lists a person's teams and devices.
+ *
+ * This feature also warns a person who has many devices. And it tells admins when a removal has ended the invite for a
+ * group.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
@@ -17,7 +21,8 @@ import type { Logged } from "../../../error-log.ts";
 import type { NodeFeature } from "../../../feature.ts";
 import { MANY_DEVICES, QUIET_DEVICES, RECENT_DEVICES, SPARE_PLACES } from "../../../limits.ts";
 import { catchUp } from "../../copies/custody/catch-up.ts";
-import { deviceAndOffspring } from "../members/revocation-targets.ts";
+import { grantsOf, includesBytes } from "../members/key-checks.ts";
+import { deviceAndOffspring } from "../members/rules/revocation-targets.ts";
 import { timeOf } from "../members/revocations.ts";
 import type { RoleChangesOptions } from "../members/role-changes.ts";
 import { actorOf } from "../people/actor.ts";
@@ -38,10 +43,11 @@ interface Recovery {
 interface Round {
   readonly phrase: string;
   readonly signal: AbortSignal;
+  /** All roots that a removed device should leave. */
   readonly roots: readonly Store[];
   /**
-   * The roots that have just synced. Only these lose a device, because a removal cuts the writes that this node has not
-   * seen.
+   * The roots that have just synced. Only these lose a device, because a removal undoes the device's writes that this
+   * node has not seen.
    */
   readonly syncedRoots: readonly Store[];
   /** What to tell the user about each removed device, by its key in hex. */
@@ -52,7 +58,10 @@ interface Round {
 
 interface HeardDevice {
   readonly key: PubKey;
-  /** The latest of three times: its admission, its last write and its last receipt. */
+  /**
+   * The latest of three times: its admission, its last write, and its last *receipt*, which confirms the writes that it
+   * has.
+   */
   readonly heardMs: number;
 }
 
@@ -88,7 +97,7 @@ export class Retirements implements NodeFeature {
   }
 
   findings(root: Store): Reason[] {
-    // The node asks about each store. Both warnings are about people, which only some roots have.
+    // Both warnings are about people. Only a root records those, and a root of an early release only after its upgrade.
     if (root.parent !== undefined || !root.system.hasPeople()) return [];
     return [...this.crowding(root), ...endedLinks(root, this.#options.clock.now())];
   }
@@ -106,10 +115,11 @@ export class Retirements implements NodeFeature {
     if (root !== account && devices.every(isInAccount)) return [];
 
     const others = this.#bySilence(root, devices);
-    // Removing a device also removes the keys that it has added, so one without any is the better suggestion.
+    // Removing a device also removes the keys that it has added, so a device that has added none is the better
+    // suggestion.
     const { key } = others.find((each) => !hasAddedKeys(root, each.key)) ?? others[0]!;
     const kind = isInAccount(key) ? "remove-from-account" : "remove-device";
-    // The text subtracts one for the phrase, whose key also counts towards `DEVICES_MAX` from level 4 on.
+    // The text subtracts one for the phrase, whose key also counts towards `DEVICES_MAX`.
     const outlook =
       freePlaces(root) > 0 ? `only ${DEVICES_MAX - 1} fit beside a phrase` : "a recovery has no room";
     const text = reason`you have ${String(count)} devices, and ${outlook}: for those that you no longer use, ${advice(kind, "remove the device", shortForm(key))}`;
@@ -131,7 +141,9 @@ export class Retirements implements NodeFeature {
       // needs force. `device` removes only this device instead of its whole person. Its `keep` is empty, because the
       // device has added no keys that could be spared.
       const request = { member, device: { keep: [] }, phrase, force: true, signal };
-      const rootsWithDevice = syncedRoots.filter((each) => isOwnDevice(each, member));
+      const rootsWithDevice = syncedRoots.filter(({ system, author }) =>
+        includesBytes(system.devicesOf(author), member),
+      );
       for (const each of rootsWithDevice) {
         // A forced removal keeps no state in `RoleChanges`, so any instance will do.
         const outcome = await new RoleChanges(this.#options).remove(each, request).catch(failed);
@@ -147,12 +159,12 @@ export class Retirements implements NodeFeature {
   #leastUsed(root: Store, { roots, phrase }: Round): PubKey | undefined {
     const { system, author } = root;
     const { clock, connector } = this.#options;
-    // Only the devices that the phrase has admitted are considered. A thief with a stolen device could add many others,
-    // which would take the places of the spared devices below, and so push the honest ones out.
+    // Only the devices that the phrase has admitted are considered. A thief cannot add those. Otherwise a thief could
+    // add many devices, which would be spared as the most recent, and the honest ones would go.
     const recoveryKey = actorOf(root, phrase, clock).key;
     const recovered = system
       .devicesOf(author)
-      .filter((key) => equalBytes(system.standingOf(key)!.terms[0]!.by, recoveryKey));
+      .filter((key) => equalBytes(grantsOf(system, key)[0]!.by, recoveryKey));
 
     // The devices that were heard last are spared, and so are connected ones, and those whose removal would take other
     // keys along in any root. Of the rest, only the longest silent are candidates.
@@ -169,7 +181,7 @@ export class Retirements implements NodeFeature {
 
   /**
    * The devices except this node, the longest silent first. A device that only reads is heard too, because it signs
-   * receipts. All stores of the family count, because a device may use only a child.
+   * receipts. The root and all stores below it count, because a device may use only a child.
    */
   #bySilence(root: Store, devices: readonly PubKey[]): HeardDevice[] {
     const { catalog, receipts } = this.#options;
@@ -196,10 +208,6 @@ function retirementNotice({ system }: Store, key: PubKey): Reason {
   const device = system.deviceName(key) || shortForm(key);
   const text = `the long silent device ${device} was removed, to keep room for recoveries; what it has synced stays`;
   return coded("device-retired", { device }, text);
-}
-
-function isOwnDevice({ system, author }: Store, key: PubKey): boolean {
-  return system.devicesOf(author).some((each) => equalBytes(each, key));
 }
 
 /** Whether the device has admitted keys that still have a role, directly or not. Removing it would remove them too. */

@@ -4,7 +4,7 @@ import { equalBytes, nextAbort, withTimeout } from "@lattice/model";
 import { OUTDATED, peerDigest, type SyncSession } from "@lattice/sync";
 import { KEEPER_WAIT_MS, SYNC_ATTEMPTS_MAX } from "../../../limits.ts";
 import type { Custody } from "../../copies/custody/custody.ts";
-import type { Standing } from "../../copies/custody/standing.ts";
+import type { CopyStatus } from "../../copies/custody/copy-status.ts";
 import type { NamedKeeper } from "../../../stores/keeper-list.ts";
 import type { Quotas } from "./quotas.ts";
 import type { SessionPorts } from "../../../sessions/session-ports.ts";
@@ -17,7 +17,7 @@ export interface KeeperStatus extends NamedKeeper {
   readonly quota:
     | { readonly usedBytes: number; readonly quotaBytes: number; readonly isFull: boolean }
     | undefined;
-  readonly standing: Standing;
+  readonly copyStatus: CopyStatus;
   /** The writes on this node that it has not confirmed. */
   readonly lackedWriteCount: number;
   /** The files in this node's states that it is not known to hold. */
@@ -55,11 +55,11 @@ export async function keeperStatuses(
   };
   const contacts = await Promise.all(keepers.map(reach));
   await custody.refresh(root);
-  const { standings, parts } = await custody.report(root);
+  const { copyStatuses, parts } = await custody.report(root);
   return keepers.flatMap((keeper, at) => {
-    const standing = standings.find(({ key }) => equalBytes(key, keeper.identity));
-    if (standing === undefined) return [];
-    const { isFull, unheldCount: lackedWriteCount, lackedFileCount } = standing;
+    const copyStatus = copyStatuses.find(({ key }) => equalBytes(key, keeper.identity));
+    if (copyStatus === undefined) return [];
+    const { isFull, unheldCount: lackedWriteCount, lackedFileCount } = copyStatus;
     const latest = quotas
       .of(
         parts.map(({ store }) => store),
@@ -72,10 +72,10 @@ export async function keeperStatuses(
     return {
       identity,
       addresses,
-      isOnline: contact !== undefined && isOnline(contact, standing),
+      isOnline: contact !== undefined && isOnline(contact, copyStatus),
       isOutdated: connector.refusalCode(root, identity) === OUTDATED,
       quota,
-      standing,
+      copyStatus,
       lackedWriteCount,
       lackedFileCount,
     };
@@ -101,11 +101,12 @@ async function ask(
   return undefined;
 }
 
-function isOnline({ session, hasAnswered }: Contact, standing: Standing): boolean {
+function isOnline({ session, hasAnswered }: Contact, copyStatus: CopyStatus): boolean {
   // A keeper that refuses the root has answered too.
   if (session.end?.kind === "refused") return true;
   // The answer can wait behind a long transfer. Without one, the frames may be the last ones before a crash.
-  const isTransferring = standing.verdict === "behind" || standing.verdict === "unknown" || standing.isAhead;
+  const isTransferring =
+    copyStatus.verdict === "behind" || copyStatus.verdict === "unknown" || copyStatus.isAhead;
   // The session may have ended during the refresh.
-  return standing.isOnline && (hasAnswered || isTransferring);
+  return copyStatus.isOnline && (hasAnswered || isTransferring);
 }

@@ -1,11 +1,12 @@
 /**
- * Keeps an account on keepers, so that the phrase can bring it back after the loss of all devices (accounts.md).
- * Service.
+ * Keeps an *account*, the store that lists a person's teams and devices, on keepers. Then the recovery phrase can bring
+ * it back after the loss of all devices (accounts.md). Service.
  *
- * A keeper is a server that stores encrypted copies, usually for those who show a token. A newcomer has no token, so a
+ * A keeper is a server that stores encrypted copies, usually for those who show a token. A new user has no token, so a
  * keeper also holds an account as the *guest* of a team that it holds. That team is the *host*. In the background, this
  * class offers the account to the keepers of its teams, and takes it from keepers that have none of its teams. It also
- * renews its requests, because a keeper holds only two guests for each person, and prefers the one renewed last.
+ * repeats its requests, which *renews* the guest. A keeper holds only two guests for each person, and prefers the one
+ * renewed last.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, equalBytes, reasonOf, toHex, type PubKey, type Reason } from "@lattice/model";
@@ -55,7 +56,7 @@ export class AccountKeepers {
     for (const host of this.#hosts())
       if (isStillWritable() && this.#isRequestDue(root, host))
         await this.#request(root, host, signal).catch(noteFailure);
-    // This says why the account lacks a keeper, so it leaves out a failed removal, which only causes a retry.
+    // `whyRequestFailed` explains why the account lacks a keeper. A failed removal does not, and only causes a retry.
     this.#whyRequestFailed = failures[0];
     if (isStillWritable()) await this.#dropOneUnwanted(root, signal).catch(noteFailure);
 
@@ -78,8 +79,8 @@ export class AccountKeepers {
   }
 
   /**
-   * Whether the account was given to a keeper with a token, or that keeper holds one of its teams. For a team that this
-   * device lacks, only the account's link to it can show that.
+   * Whether the account should stay on this keeper: it was given to the keeper with a token, or the keeper holds one of
+   * its teams. For a team that this device lacks, only the account's link to that team shows its keepers.
    */
   isWanted(keeper: PubKey): boolean {
     const isMissing = (copy: Store | undefined): boolean => copy?.roster.wasAdmitted(copy.author) !== true;
@@ -92,8 +93,8 @@ export class AccountKeepers {
 
   /**
    * Whether the account's best link to a team names the keeper. A link's `members` are the nodes to ask, including
-   * keepers. The first listing has the best link: the most current one, preferably not from a removed device. Only
-   * teams whose copy on this device passes the test count.
+   * keepers. A *listing* is the account's note with such a link. The first listing has the best link: the most current
+   * one, preferably not from a removed device. Only teams whose copy on this device passes the test count.
    */
   #isInLinkOfTeam(keeper: PubKey, test: (copy: Store | undefined) => boolean): boolean {
     const own = this.#own;
@@ -116,7 +117,7 @@ export class AccountKeepers {
     // The keeper refuses a request unless it knows this device as a member of the host. A live session of that team
     // shows this, and also that the team still has the keeper.
     if (connector.session(host.team, identity)?.isLive !== true) return false;
-    // A keeper that does not have the account yet is asked as long as the account has room for it.
+    // A keeper that does not have the account yet is asked while the account has fewer than `KEEPERS_MAX` keepers.
     if (!membership.isKeeper(root, identity)) return membership.keepersOf(root).length < KEEPERS_MAX;
 
     const requestedMs = inventory.setting(requestTimeSetting(root, host));
@@ -142,7 +143,7 @@ export class AccountKeepers {
 
     if (knewThisDevice) this.#refusing.delete(bytesKey(identity));
     await ports.inventory.putSetting(requestTimeSetting(root, host), String(Math.floor(ports.clock.now())));
-    // The request has only asked for a place. `tell` sends the writes, and if it fails, ordinary sync continues that.
+    // The request has only asked for a place. `tell` sends the writes, and if it fails, ordinary sync sends them later.
     await encryption.keepers.tell(root);
   }
 
@@ -175,8 +176,8 @@ export class AccountKeepers {
       // The report says which holders have the whole account, and does not depend on `keeper`. Repeating it in each
       // pass only makes it fresher. `refresh` first gives the keepers a moment to confirm recent writes.
       await ports.custody.refresh(root);
-      const { standings } = await ports.custody.report(root);
-      const hasReplacement = standings
+      const { copyStatuses } = await ports.custody.report(root);
+      const hasReplacement = copyStatuses
         .filter(
           ({ key, isKeeper, verdict }) => isKeeper && verdict === "complete" && !equalBytes(key, keeper),
         )
@@ -189,9 +190,9 @@ export class AccountKeepers {
   }
 
   /**
-   * Another device may still be in a team that this one is out of. It would add that team's keeper again after each
-   * removal, so the keeper stays. One that no longer has the account (`isAbsent`) goes anyway, because adding or
-   * removing a device would wait for it in vain.
+   * Another device may still be in a team that this one is out of. That device would add the team's keeper again after
+   * each removal, so the keeper stays. A keeper that no longer has the account (`isAbsent`) goes anyway, because adding
+   * or removing a device would wait for it in vain.
    */
   #mayServeOtherDevice(root: Store, keeper: PubKey): boolean {
     const own = this.#own;

@@ -1,10 +1,14 @@
 /**
- * Runs the background work of an account, and lets commands wait for it. Service.
+ * Runs the background work of a person's account, and lets commands wait for it (accounts.md). Service.
  *
- * Events of the node start three tasks. A task that fails *pauses*, and then tries again. `run` ends such a pause,
- * `runAfresh` also makes the next one short again, and `runUnlessPaused` respects it. None of them rejects.
+ * An *account* is an encrypted store that lists one person's teams and devices. A *keeper* is a server that stores
+ * encrypted copies. A *root* is a store without a parent: a team, or the account itself.
  *
- * A command whose process may end right afterwards does not wait for an event, and runs the tasks itself, usually
+ * Events of the node start three tasks. One writes to the account and its teams, one gives the account to keepers, and
+ * one fetches the teams that this device lacks. A task that fails *pauses*, and then tries again. `run` ends such a
+ * pause, `runAfresh` also makes the next one short again, and `runUnlessPaused` respects it. None of them rejects.
+ *
+ * A command whose process may end right afterwards does not wait for an event. It runs the tasks itself, usually
  * through `settle`. To *tell* a keeper is to sync a root with it for a short time.
  */
 import type { Store } from "@lattice/kernel";
@@ -25,9 +29,12 @@ export class AccountTasks {
   /** Gives the account to the keepers of its teams. */
   readonly #keepers: RetryingTask;
   readonly #automaticWrites: AutomaticWrites;
-  /** Events carry no data, so all that a slow subscriber has missed become one. */
+  /** The events carry no data, so a slow subscriber gets one event for all that it has missed. */
   readonly #changes = new Broadcast<"change">({ pendingMax: 1, gap: () => "change" });
-  /** The account's notes at its last event. They stay the same object until its system ops change. */
+  /**
+   * The account's *notes*, its encrypted records of teams and devices, at its last event. They stay the same object
+   * until its system ops change.
+   */
   #seenNotes: Notes | undefined;
 
   constructor(parts: AccountParts) {
@@ -53,20 +60,20 @@ export class AccountTasks {
   /** Returns the handlers through which the node's events start the tasks. */
   feature(): NodeFeature {
     const { own, keepers } = this.parts;
-    // The tasks concern only roots. The event does not wait for them, and `#follow` never rejects.
-    const followIfRoot = (store: Store): void => {
-      if (store.parent === undefined) void this.#follow(store);
+    // The tasks concern only roots. The event does not wait for them, and `#runAfterEvent` never rejects.
+    const runIfRoot = (store: Store): void => {
+      if (store.parent === undefined) void this.#runAfterEvent(store);
     };
     return {
       onStarted: () => {
         this.#automaticWrites.start();
-        return this.#follow(own.root);
+        return this.#runAfterEvent(own.root);
       },
-      onSystemChanged: followIfRoot,
+      onSystemChanged: runIfRoot,
       // A finished sync matters even if it has brought nothing, because admissions and requests to keepers wait for
       // one.
-      onSessionSame: ({ store }) => followIfRoot(store),
-      onTick: () => this.#follow(undefined),
+      onSessionSame: ({ store }) => runIfRoot(store),
+      onTick: () => this.#runAfterEvent(undefined),
       onRefused: ({ store, peer }) => {
         const isByKeeperOfAccount = store === own.root && own.ports.membership.isKeeper(store, peer);
         if (!isByKeeperOfAccount) return;
@@ -105,8 +112,10 @@ export class AccountTasks {
     // A keeper takes the account only from a device that it knows as a member of a team, so the teams go first.
     await tellKeepers(teams);
     await this.#keepers.runAfresh();
-    // Admissions wait until the account is connected to a keeper, so more writes may be due now.
+    // The admission of devices to teams waits until the account has synced with a keeper, so more writes may be due
+    // now.
     await this.writes.run();
+    // A *circle* is a part of a team with keys of its own. This writes those keys for the recipients that lack them.
     await Promise.all(own.teams().map((root) => own.encryption.offerCircleKeys(root)));
     await tellKeepers([...teams, own.root]);
   }
@@ -126,7 +135,7 @@ export class AccountTasks {
 
   /**
    * Waits until the condition holds, and resolves with false if the time is up first. It checks after each change, and
-   * also at intervals, because a keeper's receipt arrives without an event here.
+   * also at intervals, because a keeper's confirmation of writes causes no event here.
    */
   async until(
     condition: () => boolean | Promise<boolean>,
@@ -146,7 +155,7 @@ export class AccountTasks {
   }
 
   /** Runs the tasks after an event in a root, or after a tick, which has no root. Never rejects. */
-  #follow(changed: Store | undefined): Promise<void> {
+  #runAfterEvent(changed: Store | undefined): Promise<void> {
     return this.#runAll(changed).catch(this.#loggerFor("follow the account"));
   }
 
@@ -154,8 +163,8 @@ export class AccountTasks {
     const { own } = this.parts;
     // During the start, teams that have not opened yet would seem to be missing.
     if (own.root === undefined || !own.ports.startup.isDone) return;
-    // The writes go first, because they list the teams whose keepers are asked next. Unlike the other two tasks, they
-    // use no network, and run even during their pause.
+    // The writes go first, because they list the teams whose keepers are asked next. Unlike the other two tasks, the
+    // writes use no network, so they run even during their own pause.
     await this.writes.run();
 
     // New notes may list a team or renew its link, so a failed fetch need not wait for its retry. The check for

@@ -1,9 +1,10 @@
 /**
  * What a device writes without a user's request, so that its account and its teams stay in step (accounts.md).
  *
- * It consents to being admitted by the person's other devices, lists its new teams in the account, renews their links
- * there, and admits the other devices to those teams. `AccountTasks` calls it after every change, so each step first
- * checks whether it is due.
+ * An *account* is an encrypted store that lists one person's teams and devices. The device writes *consents* there:
+ * signatures that let the person's other devices admit it to teams. It also writes a *listing* for each new team: a
+ * note with a link, which it renews when the link is outdated. And it admits the other devices to the teams.
+ * `AccountTasks` calls this class after every change, so each step first checks whether it is due.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes } from "@lattice/model";
@@ -48,7 +49,7 @@ export class AutomaticWrites {
     await writeConsents(own);
 
     // A team is marked as *entering* once this node has begun to create or join it. The mark is cleared after the
-    // listing, so a crash only repeats that.
+    // listing, so a crash at most repeats the listing.
     for (const genesisHash of enteringTeams(inventory)) {
       const team = own.storeOf(genesisHash);
       if (team === undefined || !this.#isReadyToList(team)) continue;
@@ -66,7 +67,8 @@ export class AutomaticWrites {
   }
 
   /**
-   * Makes this node use the account's phrase for future teams, and the person's name if another device has changed it.
+   * Makes this node use the account's phrase for future teams, and also the person's name if another device has changed
+   * that.
    */
   async #adoptPhraseAndName(root: Store): Promise<void> {
     const { people } = this.#own.ports;
@@ -75,6 +77,7 @@ export class AutomaticWrites {
     const isRenamed = name !== undefined && name !== this.#personName;
     this.#personName = name;
 
+    // `newcomer` is what this node tells a new team about itself. `phraseKey` is the public key of a phrase.
     const usedKey = people.newcomer.phraseKey;
     if (phraseKey && !(usedKey && equalBytes(usedKey, phraseKey))) await people.usePhrase(phraseKey);
     if (isRenamed && name !== people.name) await people.useName(name);
@@ -91,7 +94,8 @@ export class AutomaticWrites {
 
   /**
    * A device that was offline must hear which devices the account has removed before it admits any. A thief's device
-   * would not tell it, so it needs a sync with a keeper if the account has one.
+   * would hide those removals. So if the account has a *keeper*, a server with a copy, only a sync with a keeper
+   * counts.
    */
   #knowsRemovals(root: Store): boolean {
     const { connector, membership } = this.#own.ports;
@@ -102,8 +106,8 @@ export class AutomaticWrites {
   }
 
   /**
-   * A listing names the team's latest changes by id. So it waits while writes are unsent, because redating those
-   * changes their ids.
+   * A listing names the team's latest changes by id. So it waits while writes are *unsent*: seen by no other node.
+   * After a correction of the clock, such writes can get new dates, and so new ids.
    */
   #isRenewalDue(team: Store): boolean {
     const own = this.#own;
@@ -112,7 +116,7 @@ export class AutomaticWrites {
   }
 }
 
-/** Undefined if the person has no name of their own. A longer name is cut to the length that this node allows. */
+/** Undefined if the person has no name of their own. A long name is shortened to the length that this node allows. */
 function personNameIn({ system, author }: Store): string | undefined {
   if (!system.isPersonNamed(author)) return undefined;
   return system.personName(author).slice(0, NODE_NAME_CHARS_MAX) || undefined;

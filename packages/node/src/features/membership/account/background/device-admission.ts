@@ -1,12 +1,13 @@
 /**
- * Admits the other devices of an account to its teams, as a background task (accounts.md).
+ * Admits the other devices of an account to its teams, as a background task (accounts.md). An *account* is an encrypted
+ * store that lists one person's teams and devices.
  *
  * A key joins a person only with its own consent. So each device writes a *standing consent* for each other device into
- * the account. With that signature, the other device can admit this one to its person in any team, even while this one
- * is offline.
+ * the account. With the consent of Ann's phone, her laptop can admit the phone to any team as her device, even while
+ * the phone is offline.
  *
  * A device admits only those that it has linked itself, and those that the account had when it entered the team.
- * Otherwise it would admit what a thief has linked, even to a team that has removed the thief.
+ * Otherwise it would admit the devices that a thief has linked, even to a team that has removed the thief.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -82,9 +83,10 @@ function nextAdmission(
  */
 function dueDevices(own: OwnAccount, team: Store): PubKey[] {
   const { self } = own.ports;
-  // A team that is not migrated yet admits further devices only with the phrase.
+  // A team of an earlier release admits further devices only with the phrase, until an admin's node has migrated it.
   if (!isMigrated(team)) return [];
-  // The note with which this node has listed the team names the devices that the account had then.
+  // The note with which this node has listed the team names the devices that the account had then. A note that a
+  // removal of this node has undone (`isCut`) does not count.
   const devicesAtEntry = own
     .listed(team)!
     .listings.flatMap(({ author, isCut, devices }) => (equalBytes(author, self) && !isCut ? devices : []));
@@ -94,11 +96,12 @@ function dueDevices(own: OwnAccount, team: Store): PubKey[] {
 }
 
 /**
- * Whether this node has made the link with which a device entered the account. A link is a ticket, which any holder can
- * use. So the device counts only when the ticket's closing has confirmed it as the intended user.
+ * Whether this node has made the link with which a device entered the account. A link is an invite, which anybody who
+ * has seen it can use. So the device counts only once it is *confirmed*. That means that a key of its person has ended
+ * the invite, and has kept this device as its user.
  */
 function hasLinked({ system, author }: Store, device: PubKey): boolean {
-  // A ticket is a key, and signs the admission of its user.
+  // `ticket` is the invite's own key, which signs the admission of its user.
   const ticket = system.op(system.admissionOf(device)!)?.author as PubKey | undefined;
   const maker = ticket && system.inviteTermOf(ticket)?.by;
   return maker !== undefined && equalBytes(maker, author) && !isUnconfirmed(system, device);

@@ -1,8 +1,9 @@
 /**
- * Decides when the data in a team's root moves into its data child (data-child.md). Service.
+ * Starts the moves of data from a team's root store into its *data child* (data-child.md). Service.
  *
- * That happens when both have opened, and after each change of the root or of the child's notes. A root without data costs
- * one look at the sizes of its tables.
+ * Users see only the data in that child, but programs of release 0.6 could write to the root. A move starts when both
+ * stores have opened, and after each change of either. `moveData` does the copying. A root without data costs one look
+ * at the sizes of its tables.
  */
 import type { Files } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
@@ -22,7 +23,8 @@ import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 import { fetchFiles } from "../../../history/copy/copy-files.ts";
 import { hasUnmovedData } from "../../../history/copy/move-notes.ts";
 import { dataChildOf, hasNoData } from "../data-store.ts";
-import { canMove, moveData, type TeamStores } from "./move-data.ts";
+import { canMove, turnOf } from "./data-move-rules.ts";
+import { moveData, type TeamStores } from "./move-data.ts";
 
 interface DataMoverPorts {
   readonly catalog: StoreCatalog;
@@ -38,12 +40,13 @@ const UNMOVED =
 export class DataMover implements NodeFeature {
   readonly #ports: DataMoverPorts;
   readonly #stopping = new AbortController();
-  /** The stores on which a call has asked for a move. From then on, their events do. */
+  /** The stores for which `whenMoved` was called. Only the first call starts a move; after that, only changes do. */
   readonly #asked = new WeakSet<Store>();
   /** The latest move of each root that has not ended. These maps go by the `bytesKey` of a root's id. */
   readonly #moves = new Map<string, { isQueued: boolean; readonly done: Promise<void> }>();
   /** The roots to try again at the next tick. */
   readonly #unfinished = new Map<string, StoreId>();
+  /** The roots whose files are being fetched. */
   readonly #fetching = new Set<string>();
   /** The data children that lack data of their root, by the `bytesKey` of their id. */
   readonly #lacking = new Set<string>();
@@ -52,7 +55,7 @@ export class DataMover implements NodeFeature {
     this.#ports = ports;
   }
 
-  /** Undefined if a call on this store need not wait. It never waits for other nodes, and never rejects. */
+  /** Waits for the move in this store's team, but never for other nodes, and never rejects. Undefined if none runs. */
   whenMoved(store: Store): Promise<void> | undefined {
     const isFirst = !this.#asked.has(store);
     if (!isFirst && this.#moves.size === 0) return undefined;
@@ -75,7 +78,7 @@ export class DataMover implements NodeFeature {
     if (root !== undefined) this.#request(root.row.id);
   }
 
-  /** A join or a return may be complete now. */
+  /** A sync has ended, so an unfinished move may now have the files or the schema that it has lacked. */
   onSessionSame(): void {
     this.onTick();
   }
@@ -88,6 +91,7 @@ export class DataMover implements NodeFeature {
     return this.#lacking.size > 0 && this.#lacking.has(bytesKey(store.id)) ? [UNMOVED] : [];
   }
 
+  /** The lasting problems that the store's status shows. For a root, that is the data which no move can copy. */
   findings(store: Store): Reason[] {
     if (store.parent !== undefined) return this.warnings(store);
     const team = this.#teamWithData(store.id);
@@ -104,7 +108,10 @@ export class DataMover implements NodeFeature {
     return !canMove(root.type) && this.#teamWithData(root.id) !== undefined;
   }
 
-  /** Throws if the store is a data child whose root has data. A root has no window, so no erasure reaches that. */
+  /**
+   * Throws if the store is a data child whose root has data. Erasing the child's past does not erase that data, because
+   * a root keeps its whole history.
+   */
   assertErased(store: Store): void {
     const root = this.#ports.catalog.rootOf(store);
     const team = root && this.#teamWithData(root.row.id);
@@ -120,7 +127,7 @@ export class DataMover implements NodeFeature {
     await Promise.all([...this.#moves.values()].map(({ done }) => done));
   }
 
-  /** Moves never overlap, and all requests during one share the next. */
+  /** The moves of one root never overlap. All requests that arrive during a move share one further move. */
   #request(root: StoreId): void {
     if (this.#stopping.signal.aborted || this.#teamWithData(root) === undefined) return;
     const key = bytesKey(root);
@@ -141,7 +148,7 @@ export class DataMover implements NodeFeature {
     this.#moves.set(key, move);
   }
 
-  /** Resolves with whether only a further change makes another move necessary. */
+  /** Resolves with false if the move must be tried again, even if neither store changes. */
   async #move(id: StoreId): Promise<boolean> {
     const team = this.#teamWithData(id);
     if (team === undefined || !canMove(team.root.type)) return true;
@@ -157,18 +164,24 @@ export class DataMover implements NodeFeature {
   async #moveOwnShare(team: TeamStores): Promise<boolean> {
     const { files, partialJoins, pruning } = this.#ports;
     const { root, child } = team;
-    if (!child.roster.can(child.author, "write")) return true;
-    // A part of the child may lack the notes of earlier moves.
-    if (partialJoins.isPartial(root) || partialJoins.isPartial(child)) return false;
+    // The *caretaker* is the one device that prunes the child. It alone moves types whose writes could be doubled.
     const caretaker = pruning.caretakerOf(child);
-    const isCaretaker = caretaker !== undefined && equalBytes(caretaker, child.author);
-    const outcome = await moveData(team, { files, isCaretaker, signal: this.#stopping.signal });
+    const turn = turnOf({
+      mayWrite: child.roster.can(child.author, "write"),
+      isPartial: partialJoins.isPartial(root) || partialJoins.isPartial(child),
+      merges: root.type.loadMove !== undefined,
+      isCaretaker: caretaker !== undefined && equalBytes(caretaker, child.author),
+    });
+    if (turn !== "now") return turn === "never";
+    const outcome = await moveData(team, { files, signal: this.#stopping.signal });
     if (outcome === "lacks-files")
       void this.#fetch(root).catch(this.#ports.logged("fetch the files of a root"));
     return outcome === "done";
   }
 
-  /** Calls do not wait for this, because the holder of a file may be offline. */
+  /**
+   * Fetches the root's files, and then moves again. Calls do not wait for this, because a file's holder may be offline.
+   */
   async #fetch(root: Store): Promise<void> {
     const key = bytesKey(root.id);
     if (this.#fetching.has(key)) return;

@@ -1,5 +1,10 @@
 /**
- * One move of data from a team's root into its data child (data-child.md).
+ * One move of data from a team's root store into its *data child*, the store that users see (data-child.md). Driver of
+ * data-move-rules.ts. A *note* in the child then says which writes have moved.
+ *
+ * A write of the root is `due` if no move has copied it, and `doubled` if several have. It is `cut` if the removal of
+ * its author has taken away its effect, so that its copy must be taken back. Keys and tables *merge* the root's values
+ * into the child, and can repair the last two cases. Other types repeat each due write as it is.
  *
  * It first prepares the files. Then it reads both stores and writes the copies and their note, all in one step, so that
  * nothing changes in between and one flush has them all.
@@ -15,10 +20,11 @@ import {
   type Intention,
   type IntentionId,
 } from "@lattice/model";
-import type { MovedOp, MovePlan, PlanMove, StoreType } from "@lattice/store";
-import { payloadOf, whenKeyed, type Rewrite } from "../../../history/copy/copy-content.ts";
+import type { MovedOp, MovePlan, PlanMove } from "@lattice/store";
+import { payloadOf, schemaOfWrite, whenKeyed, type Rewrite } from "@lattice/kernel/internal/copy-content";
 import { recodeEach, rewriteOf, type NewHashes } from "../../../history/copy/copy-files.ts";
 import { MoveNotes, writersMoveAll, type RootWrite } from "../../../history/copy/move-notes.ts";
+import { kindOf, readyWrites, type Outcome } from "./data-move-rules.ts";
 
 export interface TeamStores {
   readonly root: Store;
@@ -27,32 +33,24 @@ export interface TeamStores {
 
 interface MoveOptions {
   readonly files: Files | undefined;
-  /** Whether this is the one device that moves the data of a type without `loadMove`. */
-  readonly isCaretaker: boolean;
   readonly signal: AbortSignal;
 }
 
-/** `blocked`: a store cannot be used now, or the child's schema is too low. */
-type Outcome = "done" | "blocked" | "lacks-files";
-
+/** A write of the root that a move must copy or repair. */
 interface Step extends MovedOp<object> {
   readonly write: RootWrite;
-}
-
-/**
- * A type without `loadMove` gets its writes once more, as if they were new. That is wrong for a write that names earlier
- * ones, or that takes away all that its author has seen.
- */
-export function canMove({ loadMove, tracksSeen, replaceIds }: StoreType): boolean {
-  return loadMove !== undefined || (tracksSeen !== true && replaceIds === undefined);
+  /**
+   * The write's own *schema*, the version of its type, if it is repeated as it is. Undefined for a type that merges,
+   * and so makes new writes.
+   */
+  readonly schema: number | undefined;
 }
 
 export async function moveData(team: TeamStores, options: MoveOptions): Promise<Outcome> {
   const { root, child } = team;
-  // Two nodes that repeat a write while apart would double it.
-  if (root.type.loadMove === undefined && !options.isCaretaker) return "done";
   for (const store of [root, child]) await stateOf(store).readComplete(() => undefined, options);
   if (!isUsable(team)) return "blocked";
+  // This first look only finds the files to prepare. The steps are read again after the last wait.
   const foreseen = stepsOf(team, new MoveNotes(root, child));
   if (foreseen.length === 0) return "done";
 
@@ -60,6 +58,7 @@ export async function moveData(team: TeamStores, options: MoveOptions): Promise<
   const files = root.type.files &&
     options.files && { source: await options.files.of(root), target: await options.files.of(child) };
   const newHashes: NewHashes = files ? await carryFiles(files, foreseen, options.signal) : new Map();
+  // Without an encryption key, `submit` would wait, and the writes would not enter the log in one step.
   await whenKeyed(child);
   if (!isUsable(team) || options.signal.aborted) return "blocked";
 
@@ -69,10 +68,17 @@ export async function moveData(team: TeamStores, options: MoveOptions): Promise<
   const shown = new Set(files?.source.referenced().map(({ hash }) => bytesKey(hash)));
   const lacksFile = ({ kind, payload }: Step): boolean =>
     kind === "due" && hashesIn(payload).some((hash) => shown.has(hash) && !newHashes.has(hash));
-  const ready = steps.filter((step) => !lacksFile(step) && fitsSchema(child, step));
+  const writes = steps.map((step) => ({
+    ...step,
+    lacksFile: lacksFile(step),
+    neededSchema: step.schema ?? child.type.schemaOf?.(step.payload) ?? child.type.schema,
+  }));
+  const { ready, outcome } = readyWrites(writes, {
+    schema: child.system.schemaNow(),
+    isSoleAdmin: child.roster.isSoleAdmin,
+  });
   await writeMove(team, { notes, steps: ready, planMove, rewrite: rewriteOf(newHashes) });
-  if (ready.length === steps.length) return "done";
-  return steps.some(lacksFile) ? "lacks-files" : "blocked";
+  return outcome;
 }
 
 function cutWritesOf(root: Store): Set<string> {
@@ -91,30 +97,35 @@ function stepsOf(team: TeamStores, notes: MoveNotes): Step[] {
   const merges = root.type.loadMove !== undefined;
   const cut = cutWritesOf(root);
   const steps = notes.writes.flatMap((write): Step[] => {
-    const kind = kindOf(write, notes, cut);
-    if (kind === undefined || (kind !== "due" && !merges)) return [];
-    const { intention } = root.history.local.get(write.id)!;
+    const { id } = write;
+    const isCut = cut.has(bytesKey(id));
+    const kind = kindOf({
+      isCut,
+      isTakenBack: notes.isTakenBack(id),
+      moveCount: notes.movesOf(id).length,
+      merges,
+    });
+    if (kind === undefined) return [];
+    const { intention } = root.history.local.get(id)!;
     const payload = kind === "cut" ? cutPayloadOf(root, intention) : payloadOf(root, intention);
     return payload !== undefined && mayMove(team, { ...intention, payload })
-      ? [{ write, kind, payload }]
+      ? [{ write, kind, payload, schema: merges ? undefined : schemaOfWrite(intention) }]
       : [];
   });
   return steps.sort((a, b) => compareBytes(a.write.id, b.write.id));
 }
 
-function kindOf({ id }: RootWrite, notes: MoveNotes, cut: ReadonlySet<string>): Step["kind"] | undefined {
-  if (cut.has(bytesKey(id))) return notes.isTakenBack(id) ? undefined : "cut";
-  const { length } = notes.movesOf(id);
-  return length === 0 ? "due" : length > 1 ? "doubled" : undefined;
-}
-
+/** `payloadOf` returns nothing for a write without effect, so the payload of a cut write is decoded here. */
 function cutPayloadOf({ type }: Store, intention: Intention): object | undefined {
   const op = decodeOps(intention)?.op;
   const plain = op?.oneofKind === "app" ? openPayload(type, op.app, intention) : undefined;
   return plain && decodePayload(type, plain, "drop");
 }
 
-/** In a type with write rules, a writer moves only its own writes, and only those that its role allows now. */
+/**
+ * A copy is this node's write, so a move must not bypass the type's rules on who may write what. If the type has such
+ * rules, a writer moves only its own writes, and only those that its role allows now. An admin moves all.
+ */
 function mayMove({ child }: TeamStores, op: Intention & { readonly payload: object }): boolean {
   const { roster, author, type } = child;
   if (roster.can(author, "admin") || writersMoveAll(type)) return true;
@@ -124,11 +135,7 @@ function mayMove({ child }: TeamStores, op: Intention & { readonly payload: obje
   );
 }
 
-function fitsSchema({ type, system, roster }: Store, { payload }: Step): boolean {
-  return (type.schemaOf?.(payload) ?? type.schema) <= system.schemaNow() || roster.isSoleAdmin;
-}
-
-/** Gives the child those files of the steps that this node has. */
+/** Copies the steps' files into the child, as far as this node has them. Returns their hashes in the child. */
 async function carryFiles(
   files: { readonly source: StoreFiles; readonly target: StoreFiles },
   steps: readonly Step[],
@@ -162,7 +169,7 @@ interface Writing {
   readonly rewrite: Rewrite;
 }
 
-/** Everything is in the log before the first `await`. */
+/** Writes the repairs, the copies and their note. All are in the log before the first `await`. */
 async function writeMove(
   { root, child }: TeamStores,
   { notes, steps, planMove, rewrite }: Writing,
@@ -183,14 +190,18 @@ async function writeMove(
     moveThatMade: (write) => notes.moveThatMade(write),
   });
 
+  const schemaByPayload = new Map(steps.map(({ payload, schema }) => [payload, schema]));
   const { local } = child.history;
   const writing: Promise<unknown>[] = [];
   let firstCopy: IntentionId | undefined;
   for (const [at, payload] of [...repairs, ...copies].entries()) {
     const { seq } = local.ownTip();
-    writing.push(child.submit(rewrite(payload)));
+    const schema = schemaByPayload.get(payload);
+    const copy = rewrite(payload);
+    writing.push(schema === undefined ? child.submit(copy) : child.submitCopy(copy, schema));
     // `submit` has added the write to the log, unless it has failed. Then no note may say that the data has moved.
     if (local.ownTip().seq === seq) return void (await Promise.all(writing));
+    // The repairs come first, so this is the first copy. The note names it, to tell copies from users' writes.
     if (at === repairs.length) firstCopy = local.ownTip().id;
   }
   if (firstCopy !== undefined || moved.length + takenBack.length > 0)

@@ -1,5 +1,5 @@
 /**
- * Deletes a person's account, for all their devices (accounts.md). It has three steps:
+ * Deletes a person's account, for all their devices (accounts.md). Driver of `deletion-rules.ts`, in three steps:
  *
  *   planDeletion   runs every check, and ends nothing
  *   endAll         leaves the teams that have other people, and destroys the rest, the former accounts and the account
@@ -7,44 +7,54 @@
  *
  * If the account has ended already, only the last step runs. So repeating a deletion finishes what has failed, and it
  * also cleans up the person's other devices.
+ *
+ * A *former account* is one that the person has moved out of. An account has *ended* for a device if it is destroyed,
+ * or has removed that device.
  */
 import type { Store } from "@lattice/kernel";
-import { advice, coded, LatticeError, reason, reasonOf, withOutcome, type Reason } from "@lattice/model";
+import { advice, coded, reason, reasonOf, withOutcome, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
 import type { AccountParts } from "../account-parts.ts";
-import { MOVE_UNFINISHED } from "../move/move-findings.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { enteringTeams, setAbsence } from "../teams/team-settings.ts";
-import { planDeletion, type DeletionPlan } from "./deletion-plan.ts";
+import { deletionError } from "./deletion-error.ts";
+import {
+  assertTeamsPassedOn,
+  planDeletion,
+  strandedUnlessForced,
+  type DeletionPlan,
+} from "./deletion-plan.ts";
+import { judgeAccount, type AccountFacts } from "./deletion-rules.ts";
 import { deliverEnding, isDestroyedHere } from "./deliver-ending.ts";
 import { formerAccountCopies } from "./former-accounts.ts";
 import { notSynced, type LeaveRequest } from "./leave-request.ts";
 import { leaveAsPerson, noteTeamGone, remainingKeyWarnings } from "./leave-team.ts";
-import { assertPrivateRowsSent, assertTeamsPassedOn } from "./assert-passed-on.ts";
+import { hasUnsentRows } from "./unsent-data.ts";
 
 const DEVICE_REMOVED =
   "the account itself is not deleted, because it had removed this device: use another one, or recover first";
-const NOT_REMOVED = reason`this device is in the account after all, and nothing was deleted: to end the account on all your devices, ${advice("delete-account", "delete it")} again`;
 const BACK_IN_FORMER = reason`this device was moving from an earlier account, and is back in that one: ${advice("delete-account", "delete it too")}`;
+const ACCOUNT_STAYS = coded(
+  "account-not-deleted",
+  {},
+  reason`no keeper or other device has heard of the deletion, so the account stays there: ${advice("recover-account", "recover with the phrase")} when one is online, and delete it again`,
+);
 
 /** Returns a warning for everything that remains. */
 export async function deleteAccount(parts: AccountParts, request: LeaveRequest): Promise<Reason[]> {
   const { own } = parts;
-  const { lifecycle, departures } = own.ports;
-  if (departures.isOutside(own.rootOrThrow())) await assertStillRemoved(own, request);
-  // This comes before the checks that need a peer, so that nobody forces their way past those without having seen it.
-  if (request.force !== true) await assertTeamsPassedOn(own);
-  const account = own.rootOrThrow();
-  // An archived account is out of use too, but it has yet to be deleted.
-  const isDestroyed = lifecycle.isDestroyed(own.entry!);
-  if (isDestroyed || departures.isOutside(account)) {
-    const remaining = [...(isDestroyed ? [] : [DEVICE_REMOVED]), ...(own.isMoving ? [BACK_IN_FORMER] : [])];
+  const account = await accountFacts(own, request);
+  const verdict = judgeAccount(account, request);
+  if (verdict === "clean-up") {
+    const remaining = [
+      ...(account.isDestroyed ? [] : [DEVICE_REMOVED]),
+      ...(account.isMoving ? [BACK_IN_FORMER] : []),
+    ];
     const warnings = await deleteCopies(own, request);
     return [...remaining.map((text) => coded("account-not-deleted", {}, text)), ...warnings];
   }
+  if (verdict !== "end-all") throw deletionError(verdict);
 
-  // During a move from another account, some of the person's teams are not listed here yet, and would be missed.
-  if (own.isMoving) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
   const plan = await planDeletion(parts, request);
   try {
     await endAll(own, plan, request);
@@ -60,20 +70,23 @@ export async function deleteAccount(parts: AccountParts, request: LeaveRequest):
   }
 }
 
-/**
- * A removal that this device has heard of earlier may be a lie, or undone. A sync then disputes it. The user expects to
- * clean up only this device, so the call must not go on to delete the account everywhere.
- */
-async function assertStillRemoved(own: OwnAccount, { signal, force }: LeaveRequest): Promise<void> {
+async function accountFacts(own: OwnAccount, request: LeaveRequest): Promise<AccountFacts> {
   const { custody, departures, lifecycle } = own.ports;
-  await custody.catchUp(own.rootOrThrow(), signal);
-  if (lifecycle.isDestroyed(own.entry!)) return;
-  const account = own.rootOrThrow();
-  if (!departures.isOutside(account)) throw new LatticeError("failed-precondition", NOT_REMOVED);
-  if (force !== true) await assertPrivateRowsSent(own, account);
+  const wasOutside = departures.isOutside(own.rootOrThrow());
+  // A peer's claim that this device was removed may be a lie, or the removal may be undone. A sync shows that.
+  if (wasOutside) await custody.catchUp(own.rootOrThrow(), request.signal);
+  return {
+    wasOutside,
+    // `force` accepts the loss, and must work even if the copy cannot be read. So the rows are not checked then.
+    hasUnsentRows: wasOutside && request.force !== true && (await hasUnsentRows(own)),
+    stranded: await strandedUnlessForced(own, request),
+    isOutside: departures.isOutside(own.rootOrThrow()),
+    isDestroyed: lifecycle.isDestroyed(own.entry!),
+    isMoving: own.isMoving,
+  };
 }
 
-/** The account goes last, because a repeated deletion needs its lists. */
+/** The account goes last, because a repeated deletion needs its lists of teams and former accounts. */
 async function endAll(own: OwnAccount, plan: DeletionPlan, request: LeaveRequest): Promise<void> {
   const { catalog, lifecycle } = own.ports;
   for (const team of plan.toLeave) {
@@ -94,6 +107,7 @@ async function deleteCopies(own: OwnAccount, request: LeaveRequest): Promise<Rea
   // This includes the teams that are noted as gone, whose copies are still here.
   const listed = [...own.notes.teams.values()].map(({ genesisHash }) => genesisHash);
   const teams = listed.flatMap((team) => own.storeOf(team) ?? []);
+  // This device is still an active member of these teams, so it keeps their copies, and warns of them.
   const keptTeams = teams.filter((root) => own.isActive(root));
   const ended = [...teams, ...formerAccountCopies(own)].filter((root) => !own.isActive(root));
 
@@ -101,23 +115,25 @@ async function deleteCopies(own: OwnAccount, request: LeaveRequest): Promise<Rea
   for (const root of [...ended, own.rootOrThrow()]) {
     if (await deliverEnding(own, root, request.signal)) continue;
     if (request.force !== true) throw notSynced(own, root);
-    warnings.push(notDelivered(root, { isTeam: teams.includes(root) }));
+    warnings.push(teams.includes(root) ? personStays(root) : ACCOUNT_STAYS);
   }
-  // A team may have removed this device before it could hand over, which only its answer has shown.
-  if (request.force !== true) await assertTeamsPassedOn(own);
+  // The syncs above may have shown that a team has removed this device before it got the device's last writes.
+  await assertTeamsPassedOn(own, request);
 
   for (const root of ended) await own.removeCopy(root);
   // This also drops the invites with which the device has asked to come back.
   for (const team of [...listed, ...enteringTeams(inventory)]) await setAbsence(inventory, team, undefined);
-  // A phrase that outlasts the copy in a crash would be used for the next account, which would be the deleted one.
+  // The phrase goes before the account's copy. If a crash left only the phrase, the next account would be created from
+  // it, and so would be the deleted one again.
   await own.phrase.deleteUnsaved();
   await own.discard();
   return warnings;
 }
 
 /**
- * Names the person's keys that stay in the teams which this device has left. The copies show them, so a repeated
- * deletion names them too. Those of the person's other devices may be outdated, and are not asked.
+ * Names the person's keys that stay in the teams which this device has left. The copies of the teams show those keys,
+ * so a repeated deletion names them too. Only the device that has destroyed the account does this, because the copies
+ * on other devices may be outdated.
  */
 function keysLeftBehind(own: OwnAccount, teams: readonly Store[]): Reason[] {
   if (!isDestroyedHere(own, own.rootOrThrow())) return [];
@@ -134,14 +150,7 @@ function teamNotLeft(root: Store): Reason {
   return coded("team-not-left", { team }, `this device is still a member of "${team}", and keeps its copy`);
 }
 
-function notDelivered(root: Store, { isTeam }: { readonly isTeam: boolean }): Reason {
+function personStays(root: Store): Reason {
   const team = teamName(root);
-  if (isTeam)
-    return coded(
-      "team-not-left",
-      { team },
-      `nobody in "${team}" has heard of the deletion, so you stay in it`,
-    );
-  const text = reason`no keeper or other device has heard of the deletion, so the account stays there: ${advice("recover-account", "recover with the phrase")} when one is online, and delete it again`;
-  return coded("account-not-deleted", {}, text);
+  return coded("team-not-left", { team }, `nobody in "${team}" has heard of the deletion, so you stay in it`);
 }

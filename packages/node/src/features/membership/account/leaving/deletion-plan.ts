@@ -1,30 +1,25 @@
 /**
  * The first half of deleting an account: it runs every check, and decides what happens to each team (accounts.md).
+ * Driver of `deletion-rules.ts`.
  *
- * It ends nothing, so a refusal leaves the person in all their teams. It only syncs, and enters the teams and former
- * accounts that this device lacks, because only a member can see what deleting would do to them.
+ * It ends nothing, so a refusal leaves the person in all their teams. It only syncs, and enters the teams and *former
+ * accounts*, those that the person has moved out of, if this device lacks them. Only a member can see what deleting
+ * would do to them.
  */
 import type { Store } from "@lattice/kernel";
-import {
-  advice,
-  coded,
-  equalBytes,
-  LatticeError,
-  reason,
-  type Hash,
-  type PubKey,
-  type Reason,
-} from "@lattice/model";
+import { advice, coded, equalBytes, reason, type Hash, type PubKey, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
+import type { Risk } from "../../../copies/custody/risk.ts";
 import { isSamePerson } from "../../members/key-checks.ts";
-import { FOLLOW_PHRASE } from "../../members/newer-phrase.ts";
 import type { AccountParts } from "../account-parts.ts";
 import { newerPhraseMaker } from "../move/move-findings.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { deletionError } from "./deletion-error.ts";
+import { fateOf, judgeNewerPhrases, judgeStranded, judgeSync, type Fate } from "./deletion-rules.ts";
 import { enterFormerAccounts } from "./former-accounts.ts";
 import { notSynced, phraseFor, type LeaveRequest } from "./leave-request.ts";
 import { askKeepers, assertMayLeave, enterToLeave } from "./leave-team.ts";
-import { assertTeamsPassedOn } from "./assert-passed-on.ts";
+import { strandedInTeams } from "./unsent-data.ts";
 
 const NEWER_NOT_DELETED = coded(
   "account-not-deleted",
@@ -47,24 +42,30 @@ export async function planDeletion(parts: AccountParts, request: LeaveRequest): 
   const phrase = phraseFor(own, request, "deleting an account");
   // Another device may have listed further teams. With `force`, the deletion goes on even if this sync fails.
   await syncBeforeEnding(own, own.rootOrThrow(), request);
-  // The sync may have shown that the account has removed this device, and `activeRootOrThrow` then throws that. It would
-  // also refuse an archived account, which `isActive` accepts.
+  // The sync may have shown that the account has removed this device. `activeRootOrThrow` throws the error for that. It
+  // is not called otherwise, because it also refuses an archived account, which may be deleted.
   if (!own.isActive(own.rootOrThrow())) own.activeRootOrThrow();
+  // This throws now if the account could not take its destruction later. The owned teams get the same check below.
   own.rootOrThrow().gate.assert("system-write");
 
   const listed = [...own.notes.teams.values()];
+  // A team's *keepers*, the servers that store it, may know that it has removed this device.
   await Promise.all(listed.map(({ genesisHash }) => askKeepers(own, genesisHash)));
   const ofAbsentTeams = await Promise.all(
     listed.map((team) => enterToLeave(parts, team, { ...request, phrase })),
   );
   const teams = await syncedTeams(own, request);
-  // The syncs may have shown that this device is out of a team.
-  if (request.force !== true) await assertTeamsPassedOn(own);
+  await assertTeamsPassedOn(own, request);
   const ofNewerAccount = checkNewerAccount(own, teams, request);
-  const shared = teams.filter(hasOtherPeople);
+  const teamsTo = (fate: Fate): Store[] =>
+    teams.filter(
+      (root) =>
+        fateOf({ hasOtherPeople: hasOtherPeople(root), isOwner: root.roster.can(root.author, "own") }) ===
+        fate,
+    );
+  const shared = teamsTo("leave");
   for (const root of shared) await assertMayLeave(own, root, request);
-  // If the person is alone in a team without being its owner, the team stays, and the deletion warns of it.
-  const owned = teams.filter((root) => !hasOtherPeople(root) && root.roster.can(root.author, "own"));
+  const owned = teamsTo("destroy");
   for (const root of owned) root.gate.assert("system-write");
 
   const former = await enterFormerAccounts(own, { ...request, phrase });
@@ -75,25 +76,33 @@ export async function planDeletion(parts: AccountParts, request: LeaveRequest): 
   };
 }
 
-/**
- * Nothing leads from an account to the one that another device has moved to, so a deletion cannot reach that. Without
- * `force`, this throws if the newer phrase is in a team, which would lose it. Returns a warning otherwise.
- */
-function checkNewerAccount(own: OwnAccount, teams: readonly Store[], request: LeaveRequest): Reason[] {
-  const hasNewerPhrase = (root: Store): boolean => newerPhraseMaker(own, root) !== undefined;
-  const root = teams.find(hasNewerPhrase);
-  if (root === undefined) return hasNewerPhrase(own.rootOrThrow()) ? [NEWER_NOT_DELETED] : [];
-  if (request.force === true) return [NEWER_NOT_DELETED];
-
-  const device = newerPhraseMaker(own, root)!.name;
-  const text = reason`${device} has given you a newer phrase, whose account would remain: if you have it, first ${FOLLOW_PHRASE}; otherwise ${advice("force", "force it")}`;
-  throw new LatticeError(
-    "failed-precondition",
-    coded("newer-phrase", { team: teamName(root), device }, text),
-  );
+/** Throws if a team that this device is out of has data that may exist only here. */
+export async function assertTeamsPassedOn(own: OwnAccount, request: LeaveRequest): Promise<void> {
+  const refusal = judgeStranded(await strandedUnlessForced(own, request), request);
+  if (refusal !== undefined) throw deletionError(refusal);
 }
 
-/** A team that has not synced may have members that this device does not know, so it stays as it is. */
+/** A forced deletion must work even if the copies cannot be read. */
+export async function strandedUnlessForced(own: OwnAccount, { force }: LeaveRequest): Promise<Risk[]> {
+  return force === true ? [] : await strandedInTeams(own);
+}
+
+/**
+ * Another device may have added a phrase that the account does not know, and so have moved to a newer account. Without
+ * `force`, this throws if a team has such a phrase. Otherwise it warns that the newer account may remain.
+ */
+function checkNewerAccount(own: OwnAccount, teams: readonly Store[], request: LeaveRequest): Reason[] {
+  const inTeams = teams.flatMap((root) => {
+    const maker = newerPhraseMaker(own, root);
+    return maker === undefined ? [] : { team: teamName(root), device: maker.name };
+  });
+  const isInAccount = newerPhraseMaker(own, own.rootOrThrow()) !== undefined;
+  const verdict = judgeNewerPhrases({ isInAccount, inTeams }, request);
+  if (typeof verdict === "object") throw deletionError(verdict);
+  return verdict === "may-remain" ? [NEWER_NOT_DELETED] : [];
+}
+
+/** The active teams whose present members this device knows. */
 async function syncedTeams(own: OwnAccount, request: LeaveRequest): Promise<Store[]> {
   const teams = own.teams();
   const areSynced = await Promise.all(teams.map((root) => syncBeforeEnding(own, root, request)));
@@ -112,15 +121,21 @@ async function syncBeforeEnding(own: OwnAccount, root: Store, request: LeaveRequ
   // A root without other members or keepers has no news.
   if (membership.peersOf(root).length === 0) return true;
 
-  let isSynced = await custody.catchUp(root, request.signal);
+  const hasReachedPeer = await custody.catchUp(root, request.signal);
   const current = own.storeOf(root.genesisHash) ?? root;
-  // A peer that refuses this device has answered too: the news is the removal.
-  if (departures.isOutside(current)) return true;
-  // `catchUp` succeeds if it reaches one peer. But a root without other people would be destroyed, and any of its
-  // keepers may know of a newcomer. So `tell` must then reach all of them.
-  if (isSynced && !hasOtherPeople(current)) isSynced = await own.encryption.keepers.tell(current);
-  if (!isSynced && request.force !== true) throw notSynced(own, current);
-  return isSynced;
+  const sync = {
+    hasReachedPeer,
+    isOutside: departures.isOutside(current),
+    hasOtherPeople: hasOtherPeople(current),
+  };
+  let verdict = judgeSync(sync, request);
+  if (verdict === "ask-all-keepers")
+    verdict = judgeSync(
+      { ...sync, hasReachedAllKeepers: await own.encryption.keepers.tell(current) },
+      request,
+    );
+  if (verdict === "refuse") throw notSynced(own, current);
+  return verdict === "current";
 }
 
 /** A person counts while they have a device or a recovery phrase in the root. */

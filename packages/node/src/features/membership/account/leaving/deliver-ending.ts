@@ -1,11 +1,14 @@
 /**
  * Sends other nodes the news that this device has left a root, or has destroyed it. Until one of them has that
- * *ending*, it exists only in this device's copy, and deleting the copy would undo it.
+ * *ending*, it exists only in this device's copy, and deleting the copy would undo it (accounts.md).
+ *
+ * A *root* is a team or an account. A *keeper* is a server that stores its encrypted writes.
  */
 import type { Store } from "@lattice/kernel";
 import { coded, equalBytes, type PubKey, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { deliveryStep } from "./leaving-rules.ts";
 
 /** Sends the destruction of a team to its keepers, or else to its members. Returns warnings about those that lack it. */
 export async function announceDestruction(
@@ -13,6 +16,7 @@ export async function announceDestruction(
   root: Store,
   signal: AbortSignal,
 ): Promise<Reason[]> {
+  // This syncs with the keepers, and returns those that still lack the destruction.
   const untold = await own.encryption.keepers.untold(root);
   const refusing = untold.filter((keeper) => isRefusing(own, root, keeper));
   const warnings = refusing.map((keeper) => copyMayStay(own.ports.membership.labelOf(root, keeper)));
@@ -20,6 +24,7 @@ export async function announceDestruction(
     const text = "a keeper has not heard of that yet: keep this device online until it has";
     return [...warnings, coded("keeper-unreachable", {}, text)];
   }
+  // The peers include the keepers. If all peers are keepers that refuse, nobody is left to tell.
   const isAlone = own.ports.membership.peersOf(root).length === refusing.length;
   if (isAlone || (await deliverEnding(own, root, signal))) return warnings;
   const text = "no other member has heard of that yet: keep this device online until one has";
@@ -36,18 +41,19 @@ function copyMayStay(keeper: string): Reason {
 export async function deliverEnding(own: OwnAccount, root: Store, signal: AbortSignal): Promise<boolean> {
   const { custody, departures, holdings, membership } = own.ports;
   const isLeaving = (): boolean => departures.stateOf(root)?.kind === "leaving";
-  if (isLeaving()) {
+  const step = deliveryStep({
+    isLeaving: isLeaving(),
+    isDestroyedHere: isDestroyedHere(own, root),
+    hasListeners: membership.peersOf(root).length > 0 && !departures.isOutsideAfresh(root),
+    hasWillingKeeper: membership.keepersOf(root).some((keeper) => !isRefusing(own, root, keeper)),
+  });
+  if (step === "none") return true;
+  if (step === "leave-again") {
     // Repeating `leave` only syncs again, and waits briefly for a confirmation.
     await departures.leave(root, { signal });
     return !isLeaving();
   }
-
-  // A root that this device is out of no longer takes its writes.
-  const hasListeners = membership.peersOf(root).length > 0 && !departures.isOutsideAfresh(root);
-  if (!hasListeners || !isDestroyedHere(own, root)) return true;
-  const hasWillingKeeper = membership.keepersOf(root).some((keeper) => !isRefusing(own, root, keeper));
-  if (hasWillingKeeper) await own.encryption.keepers.tell(root);
-  else await custody.catchUp(root, signal);
+  await (step === "tell-keepers" ? own.encryption.keepers.tell(root) : custody.catchUp(root, signal));
   return !holdings.hasUnsentWrites(root);
 }
 

@@ -2,19 +2,19 @@
  * Finds and enters the accounts that a person has moved out of, so that a deletion can destroy them too (accounts.md).
  * Otherwise an old phrase or passkey would still open the private rows from before the move.
  *
- * Each move leaves a note with the former phrase's key and a link to its account; see `linkFormerAccount`. A thief can
- * write such a note too, with a link to a team. So a link counts only if its genesis is that of the noted phrase.
+ * Each move leaves a note with the former phrase's public key and a link to its account; see `linkFormerAccount`. A
+ * thief can write such a note too, with a link to a team. So a link counts only if its *genesis*, the store's first
+ * write, is that of the noted phrase's account.
+ *
+ * An account's *holders* are the devices that have not moved, and its *keepers*: the servers that store it.
  */
 import type { Store } from "@lattice/kernel";
 import {
-  advice,
   bytesKey,
   coded,
   codeIn,
   decodeIntention,
   equalBytes,
-  LatticeError,
-  reason,
   reasonOf,
   type Intention,
   type PubKey,
@@ -27,11 +27,13 @@ import { startJoin } from "../../joining/joining.ts";
 import { includesBytes } from "../../members/key-checks.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { isGenesisOfPhrase, isPhraseKeyOf } from "../account-genesis.ts";
-import { isAddedByRemovedDevice, type ListedTeam } from "../account-notes.ts";
+import { isAddedByRemovedDevice } from "../account-notes.ts";
 import { lastStepOf } from "../last-step.ts";
 import { phrasesToJoinWith, uncutFirst } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { sourcesOfTeam } from "../sources/whom-to-ask.ts";
+import { deletionError } from "./deletion-error.ts";
+import { judgeFormerTeams, type FormerListing } from "./deletion-rules.ts";
 import { allKeysRemain, type LeaveRequest } from "./leave-request.ts";
 
 const NOT_DELETED = coded(
@@ -43,15 +45,17 @@ const NOT_DELETED = coded(
 interface NotedLink {
   readonly link: Link;
   readonly author: PubKey;
+  /** The account has removed the author as of a time before this note, so a thief may have written it. */
   readonly isCut: boolean;
 }
 
-interface Entering {
+interface EntryOptions {
   /** The account's phrase and the former ones. Empty if the user has lost it. */
   readonly phrases: readonly string[];
   readonly signal: AbortSignal;
 }
 
+/** The result of the attempt to enter one former account. */
 type Outcome =
   | { kind: "entered"; root: Store }
   /** It is destroyed already, or it has no keeper and all its devices have moved. */
@@ -74,20 +78,24 @@ export async function enterFormerAccounts(
     tried.map((key) => enterFormerAccount(own, key, { phrases, signal: request.signal })),
   );
   const roots = outcomes.flatMap((each) => (each.kind === "entered" ? each.root : []));
-  const unmoved = roots.flatMap((root) => unmovedTeams(own, root));
-  const isRefused = request.signal.aborted || (unmoved.length > 0 && request.force !== true);
+  const verdict = judgeFormerTeams(
+    roots.flatMap((root) => listingsIn(own, root)),
+    request,
+  );
+  const isRefused = request.signal.aborted || verdict.kind !== "go-on";
 
-  // A copy that was fetched in vain would show as a store that the account lacks.
+  // A copy that will not be destroyed is removed again, unless it was here before. It would show as a store that the
+  // account lacks.
   const needed = isRefused ? copiesBefore : [...copiesBefore, ...roots];
   for (const copy of formerAccountCopies(own))
     if (!needed.some(({ genesisHash }) => equalBytes(genesisHash, copy.genesisHash)))
       await own.removeCopy(copy);
   request.signal.throwIfAborted();
-  if (isRefused) throw teamHasNotMoved(unmoved[0]!);
+  if (verdict.kind !== "go-on") throw deletionError(verdict);
 
   const mayRemain = tried.length < phraseKeys.length || outcomes.some(({ kind }) => kind === "out-of-reach");
   const unreached = mayRemain ? [NOT_DELETED] : [];
-  return { roots, warnings: [...unmoved.map(allKeysRemain), ...unreached] };
+  return { roots, warnings: [...verdict.unmoved.map(allKeysRemain), ...unreached] };
 }
 
 /** The open copies of former accounts on this device. */
@@ -108,7 +116,9 @@ function copyOf(own: OwnAccount, phraseKey: Uint8Array): Store | undefined {
   return own.ports.catalog.open().find((each) => !each.parent && isPhraseKeyOf(each, phraseKey));
 }
 
-/** A person who has moved back has the present phrase among the former ones. */
+/**
+ * The public keys of the former phrases. The present one is left out: it is among them if the person has moved back.
+ */
 function formerPhraseKeys(own: OwnAccount): Uint8Array[] {
   const keys = uncutFirst(own.notes).map(({ phraseKey }) => phraseKey);
   const distinct = new Map(keys.map((key) => [bytesKey(key), key]));
@@ -119,33 +129,38 @@ function formerPhraseKeys(own: OwnAccount): Uint8Array[] {
 export async function enterFormerAccount(
   own: OwnAccount,
   phraseKey: Uint8Array,
-  { phrases, signal }: Entering,
+  { phrases, signal }: EntryOptions,
 ): Promise<Outcome> {
   const copy = copyOf(own, phraseKey);
   if (copy !== undefined && mayDestroy(own, copy)) {
-    // Another device may have listed further teams. If the sync fails, so does the delivery of the destruction.
+    // Another device may have listed further teams. A failed sync is ignored here, because sending the destruction then
+    // fails too, and reports it.
     await own.ports.custody.catchUp(copy, signal);
     return { kind: "entered", root: copy };
   }
 
   const noted = notedLinks(own, phraseKey);
   const isAbandoned = hasNoHolders(own, noted);
-  const bare =
+  // This link has only the genesis. `sourcesOfTeam` adds the present account's keepers and devices to any link.
+  const peerless =
     noted[0] === undefined ? derivedLink(own, phraseKey, phrases) : { ...noted[0].link, members: [] };
-  if (bare === undefined) return { kind: "out-of-reach" };
+  if (peerless === undefined) return { kind: "out-of-reach" };
 
-  // A link takes only a few peers, so a thief's could crowd out the present keepers and devices. They get their own try.
-  const links = [...noted.slice(0, ACCOUNT_LINKS_MAX).map(({ link }) => link), bare];
+  // A join tries only a few peers, so those in a thief's link could crowd out the present keepers and devices. The link
+  // without peers gives those an attempt of their own.
+  const links = [...noted.slice(0, ACCOUNT_LINKS_MAX).map(({ link }) => link), peerless];
+  // If no link names a holder, only a present keeper may still have the account.
   const attempts = isAbandoned
-    ? [sourcesOfTeam(own, bare).filter(({ isKeeper }) => isKeeper)]
+    ? [sourcesOfTeam(own, peerless).filter(({ isKeeper }) => isKeeper)]
     : links.map((link) => sourcesOfTeam(own, link));
   const tokens = attempts
     .filter(({ length }) => length > 0)
-    .map((members) => encodeStoreLink({ genesis: bare.genesis, members }));
+    .map((members) => encodeStoreLink({ genesis: peerless.genesis, members }));
   for (const token of new Set(tokens)) {
     // The last attempt needs no phrase, because a device that has moved is still a member of its former account.
     for (const phrase of [...phrases, undefined]) {
       try {
+        // `sparesDevices` keeps the join from removing an unused device to make room for this one.
         const choices = { phrase, sparesDevices: true, signal };
         const { entry } = await lastStepOf(startJoin(token, choices, own.ports));
         if (own.ports.lifecycle.isDestroyed(entry!)) return { kind: "gone" };
@@ -164,8 +179,9 @@ function mayDestroy(own: OwnAccount, root: Store): boolean {
 }
 
 /**
- * Any one author may be a thief, who can add notes but cannot erase earlier ones. So the first link of each author
- * comes before the second of any, and uncut ones before cut ones.
+ * The links to a former account, in the order to try. Any one author may be a thief, who can add notes but cannot erase
+ * earlier ones. So the first link of each author comes before the second of any. Among equals, those with `isCut` come
+ * last.
  */
 function notedLinks(own: OwnAccount, phraseKey: Uint8Array): NotedLink[] {
   const noted = own.notes.formerPhrases
@@ -180,7 +196,10 @@ function notedLinks(own: OwnAccount, phraseKey: Uint8Array): NotedLink[] {
     .sort((a, b) => a.index - b.index || Number(a.isCut) - Number(b.isCut));
 }
 
-/** Whether the links show that the account has no keeper, and that all its devices have moved. A thief's cannot. */
+/**
+ * Whether the links show that the account has no keeper, and that all its devices have moved. A thief could note an
+ * empty link, so all links must agree, and a present device must have noted one.
+ */
 function hasNoHolders({ devices }: OwnAccount, noted: readonly NotedLink[]): boolean {
   const isTrusted = ({ author, isCut }: NotedLink): boolean => !isCut && includesBytes(devices, author);
   const isEmpty = ({ link }: NotedLink): boolean =>
@@ -209,16 +228,14 @@ function derivedLink(own: OwnAccount, phraseKey: Uint8Array, phrases: readonly s
   return { genesisHash: hash, genesis: { body, signature: signature! }, members: [] };
 }
 
-/** The teams that only a former account lists, except those that this device knows to have ended. */
-function unmovedTeams(own: OwnAccount, former: Store): ListedTeam[] {
-  return [...own.notesOf(former).teams.values()].filter((team) => {
+function listingsIn(own: OwnAccount, former: Store): FormerListing[] {
+  return [...own.notesOf(former).teams.values()].map((team) => {
     const copy = own.storeOf(team.genesisHash);
-    const hasEnded = team.isGone || (copy !== undefined && !own.isActive(copy));
-    return !hasEnded && !isAddedByRemovedDevice(team) && own.listed(team) === undefined;
+    return {
+      name: team.name,
+      hasEnded: team.isGone || (copy !== undefined && !own.isActive(copy)),
+      isAddedByRemovedDevice: isAddedByRemovedDevice(team),
+      isInPresentAccount: own.listed(team) !== undefined,
+    };
   });
-}
-
-function teamHasNotMoved({ name: team }: ListedTeam): LatticeError {
-  const text = reason`only your earlier account lists "${team}", so you would stay in it: leave it on a device that has it, or ${advice("force", "force it")}`;
-  return new LatticeError("failed-precondition", coded("team-not-moved", { team }, text));
 }

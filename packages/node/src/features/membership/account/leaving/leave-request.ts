@@ -2,23 +2,19 @@
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, LatticeError, reason, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
-import type { ListedTeam } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { rootLabel } from "../selectors.ts";
 import { whyNotEntered } from "../teams/team-joiner.ts";
+import type { LeaveChoices } from "./leaving-rules.ts";
 
 const FORCE = advice("force", "force it");
 
-export interface LeaveRequest {
-  /** The recovery phrase. Only its key outranks all devices of the person, and so can take them out of a team. */
-  readonly phrase?: string | undefined;
+export interface LeaveRequest extends LeaveChoices {
   /**
-   * Goes ahead even if a team is unreachable, or if some writes or files may exist only on another device of the
-   * person.
+   * The recovery phrase. A key can remove only younger keys of its person, so only the phrase can take all devices out
+   * of a team.
    */
-  readonly force?: boolean | undefined;
-  /** The phrase is lost, so this device removes only the keys that it outranks, which are the younger ones. */
-  readonly withoutPhrase?: boolean | undefined;
+  readonly phrase?: string | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -37,20 +33,20 @@ export function phraseFor(own: OwnAccount, request: LeaveRequest, action: string
   throw new LatticeError("permission-denied", coded("phrase-needed", {}, text));
 }
 
-/** A team must keep an owner, so the only one cannot leave. */
-export function assertNotOnlyOwner(root: Store): void {
-  // With `isPerson`, the person's other devices do not count as further owners, because they leave too.
-  if (!root.roster.isLastOwner(root.author, { isPerson: true })) return;
+export function onlyOwner(root: Store): LatticeError {
   const team = teamName(root);
   const hasOtherMembers = root.system.memberKeys().length > root.system.devicesOf(root.author).length;
   const nameOwner = hasOtherMembers
     ? reason`${advice("name-owner", "make another member an owner")}, or `
     : "";
   const text = reason`you are the only owner of "${team}": ${nameOwner}${advice("destroy", "destroy it")}`;
-  throw new LatticeError("failed-precondition", coded("only-owner", { team }, text));
+  return new LatticeError("failed-precondition", coded("only-owner", { team }, text));
 }
 
-/** The error for a root that has not synced. A keeper that has answered with a refusal is not called unreachable. */
+/**
+ * The error for a root that has not synced. A *keeper* is a server that stores the root. If one answers but refuses,
+ * the error gives its reason instead of "unreachable".
+ */
 export function notSynced(own: OwnAccount, root: Store): LatticeError {
   const { keepers } = own.encryption;
   const label = rootLabel(root);
@@ -63,6 +59,7 @@ export function notSynced(own: OwnAccount, root: Store): LatticeError {
 export function notEntered(team: string, cause: LatticeError): LatticeError {
   const why = whyNotEntered(cause);
   if (codeIn(why)?.code === "nobody-reachable") return unreachable(`"${team}"`, reason` (${why})`);
+  // `member-behind`: each peer that has answered lacks the team's latest changes of members.
   const remedy = codeIn(why)?.code === "member-behind" ? ": start a device that has them," : ";";
   const text = reason`this device must enter "${team}" to leave it, but ${why}${remedy} or ${FORCE}`;
   return new LatticeError("unavailable", coded("team-missing", { team }, text));
@@ -74,14 +71,15 @@ function unreachable(label: string, detail: Reason = ""): LatticeError {
 }
 
 /** The warning for a team that this device could not enter, and so could not leave. */
-export function allKeysRemain({ name }: ListedTeam): Reason {
+export function allKeysRemain(team: string): Reason {
   return keysRemain(
-    name,
+    team,
     "all your devices that are in it, and the recovery phrase",
     advice("ask-admin", "ask an admin", "an admin"),
   );
 }
 
+/** `keys` names the devices and phrases that stay. `seniors` says who may remove them, if anybody may. */
 export function keysRemain(team: string, keys: string, seniors: Reason | undefined): Reason {
   const remedy = seniors ? reason`${seniors} to remove you` : "nobody outranks them, so they stay";
   const text = reason`this device cannot take these out of "${team}": ${keys}; ${remedy}`;

@@ -1,12 +1,12 @@
 /**
- * Takes a person out of a team with all their devices and phrases, or destroys the team, and notes in their account
- * that the team is gone (accounts.md). Leaving starts in any of these states:
+ * Takes a person out of a team with all their devices and phrases, or destroys the team (accounts.md). Driver of
+ * `leaving-rules.ts`.
  *
- *   missing  --enterToLeave-----> any of the others; it stays missing without the phrase, or by force
- *   member   --leaveAsPerson----> out
- *   shut-out --only with force--> out; an earlier attempt that has left only lost phrases needs no force
+ * Both end by noting in the person's account that the team is gone, so that other devices and recoveries no longer
+ * expect it. The deletion of an account uses the same steps.
  *
- * Then `noteTeamGone` takes the team off the account's list, so that other devices and recoveries no longer expect it.
+ * A key can remove only younger keys of its person, so leaving usually needs the recovery phrase, which is the oldest.
+ * A *keeper* is a server that stores a team's encrypted writes.
  */
 import type { Store } from "@lattice/kernel";
 import { usedCirclesOf } from "@lattice/keyring";
@@ -32,26 +32,25 @@ import type { AccountParts } from "../account-parts.ts";
 import { formerRecoveryKeys, usableRecoveryKeys } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { otherDevices } from "../sources/holders.ts";
-import { usableCopyOf } from "../teams/team-copies.ts";
 import { isPersonOut, setAbsence, setEntering } from "../teams/team-settings.ts";
 import { announceDestruction } from "./deliver-ending.ts";
 import {
   allKeysRemain,
-  assertNotOnlyOwner,
   keysRemain,
   notEntered,
+  onlyOwner,
   phraseFor,
   type LeaveRequest,
 } from "./leave-request.ts";
-
-type TeamState =
-  /** The account lists the team, but this device lacks it. */
-  | { kind: "missing"; listed: ListedTeam }
-  | { kind: "member"; root: Store }
-  /** This device was removed, and cannot tell whether its person's other keys have gone too. */
-  | { kind: "shut-out"; root: Store }
-  /** This device has nothing to remove: it has left or is leaving, or the team has ended. */
-  | { kind: "out" };
+import {
+  chooseRemover,
+  isMissing,
+  judgeEntry,
+  leavingStep,
+  placeInCopy,
+  type RankFacts,
+} from "./leaving-rules.ts";
+import { otherKeysIn, teamFacts } from "./team-facts.ts";
 
 /** Returns warnings, such as about keys of the person that stay in the team. */
 export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveRequest): Promise<Reason[]> {
@@ -61,28 +60,29 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
   if (own.root !== undefined) own.activeRootOrThrow();
 
   await askKeepers(own, team);
-  let state = stateOf(own, team);
   let remaining: Reason[] = [];
-  if (state.kind === "missing") {
+  if (isMissing(teamFacts(own, team))) {
     const phrase = phraseFor(own, request, "leaving a team");
-    remaining = await enterToLeave(parts, state.listed, { ...request, phrase });
-    state = stateOf(own, team);
+    remaining = await enterToLeave(parts, own.listed({ genesisHash: team })!, { ...request, phrase });
   }
-  if (state.kind === "shut-out") {
-    if (hasLeftAsFarAsPossible(own, state.root, request)) remaining = remainingKeyWarnings(own, state.root);
-    else if (request.force !== true) throw shutOut(state.root);
-  }
+
+  const step = leavingStep(teamFacts(own, team), request);
+  // Each step except "none" implies a copy.
+  const copy = own.storeOf(team)!;
+  if (step === "refuse") throw shutOut(copy);
+  if (step === "name-remaining-keys") remaining = remainingKeyWarnings(own, copy);
   let stranded: Reason[] = [];
-  if (state.kind === "member") {
-    const ownKeys = presentKeys(state.root.system, state.root.author);
-    remaining = await leaveAsPerson(own, state.root, request);
-    stranded = await circlesLeftBehind(own, state.root, ownKeys);
+  if (step === "remove-keys") {
+    const ownKeys = presentKeys(copy.system, copy.author);
+    remaining = await leaveAsPerson(own, copy, request);
+    stranded = await circlesLeftBehind(own, copy, ownKeys);
   }
 
   const root = own.storeOf(team);
   // `remaining` has a warning if keys of the person stay in the team. If one of them is another device of the account,
   // that device still needs the team on the list.
   const isInUse = remaining.length > 0 && otherDevices(own).some((key) => root?.system.isMember(key));
+  // "left" is a mark on this device alone, so the account's list does not change.
   if (isInUse) await setAbsence(own.ports.inventory, team, "left");
   else await noteTeamGone(own, team);
 
@@ -92,13 +92,17 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
   return departure?.kind === "leaving" ? [coded("leaving", {}, departure.text), ...warnings] : warnings;
 }
 
-/** This is judged after the departure, which passes keys on. `ownKeys` are those that the person had before it. */
+/**
+ * Warns of the *circles* with rows that nobody can open once the person has left. A circle is a group within the team,
+ * whose data only its people can decrypt. This runs after the departure, because that passes on the circles' encryption
+ * keys. `ownKeys` are the devices and phrases that the person had before it.
+ */
 async function circlesLeftBehind(
   own: OwnAccount,
   root: Store,
   ownKeys: readonly PubKey[],
 ): Promise<Reason[]> {
-  // The person has left by now, so the call must not fail if the code of circles cannot be loaded.
+  // This loads the code for circles. The person has left by now, so a failure to load must not fail the call.
   await Promise.allSettled([usedCirclesOf(root)]);
   if (!root.isOpen) return [];
   const remaining = otherKeysIn(root);
@@ -109,34 +113,12 @@ async function circlesLeftBehind(
   });
 }
 
-/** Whether this device has stepped down by itself, and its person has only lost phrases left in the team. */
-function hasLeftAsFarAsPossible(own: OwnAccount, root: Store, { withoutPhrase }: LeaveRequest): boolean {
-  const usable = withoutPhrase === true ? [] : usableRecoveryKeys(own.notes, root);
-  const isLostPhrase = (key: PubKey): boolean => !root.system.isMember(key) && !includesBytes(usable, key);
-  return own.ports.departures.isHandedOver(root) && otherKeysIn(root).every(isLostPhrase);
-}
-
-/** The keepers may know that the team has removed this device, or may dispute a member who claims that. */
+/**
+ * Syncs with the team's keepers. They may know that the team has removed this device, or contradict a member who claims
+ * so.
+ */
 export async function askKeepers(own: OwnAccount, team: Hash): Promise<void> {
-  const state = stateInCopy(own, team);
-  if (state.kind === "member" || state.kind === "shut-out") await own.encryption.keepers.tell(state.root);
-}
-
-function stateOf(own: OwnAccount, genesisHash: Hash): TeamState {
-  const listed = own.listed({ genesisHash });
-  const isMissing = listed?.isGone === false && usableCopyOf(own, listed) === undefined;
-  return isMissing ? { kind: "missing", listed } : stateInCopy(own, genesisHash);
-}
-
-function stateInCopy(own: OwnAccount, genesisHash: Hash): TeamState {
-  const root = own.storeOf(genesisHash);
-  if (root === undefined) return { kind: "out" };
-  if (own.isActive(root)) return { kind: "member", root };
-  const { departures } = own.ports;
-  // A listed team that still shows the person's phrase has removed only this device, as far as this copy knows.
-  const isPhraseStillIn =
-    departures.isOutside(root) && own.hasTeam(root) && root.system.recoveryKeyOf(root.author) !== undefined;
-  return isPhraseStillIn ? { kind: "shut-out", root } : { kind: "out" };
+  if (placeInCopy(teamFacts(own, team)) !== "out") await own.encryption.keepers.tell(own.storeOf(team)!);
 }
 
 /**
@@ -148,18 +130,15 @@ export async function enterToLeave(
   listed: ListedTeam,
   request: LeaveRequest,
 ): Promise<Reason[]> {
-  const { phrase, force, signal } = request;
+  const { phrase, signal } = request;
   const [failure] = phrase === undefined ? [] : await joiner.enterAll({ phrase, signal }, [listed]);
-  const state = stateOf(own, listed.genesisHash);
-  if (state.kind === "member" || state.kind === "out") return [];
-  if (state.kind === "shut-out" && hasLeftAsFarAsPossible(own, state.root, request)) return [];
-  // Without an attempt, the team's last answer counts. A former member has no keys left to take out.
-  const isOut = failure
-    ? namesFormerMember(failure.error)
-    : isPersonOut(own.ports.inventory, listed.genesisHash);
-  if (isOut) return [];
-  if (failure !== undefined && force !== true) throw notEntered(listed.name, failure.error);
-  return [allKeysRemain(listed)];
+  const entry = {
+    failure: failure && (namesFormerMember(failure.error) ? "former-member" : "other"),
+    wasPersonOut: isPersonOut(own.ports.inventory, listed.genesisHash),
+  } as const;
+  const verdict = judgeEntry(teamFacts(own, listed.genesisHash), entry, request);
+  if (verdict === "refuse") throw notEntered(listed.name, failure!.error);
+  return verdict === "keys-remain" ? [allKeysRemain(listed.name)] : [];
 }
 
 /** Throws whatever `leaveAsPerson` would refuse, and changes nothing. */
@@ -170,7 +149,7 @@ export async function assertMayLeave(own: OwnAccount, root: Store, request: Leav
 
 /**
  * Removes the person's other keys, and then this device. Returns a warning if older keys stay, as they do without the
- * oldest phrase.
+ * oldest phrase. `deletesAccount` tells the admins not to readmit the person unasked.
  */
 export async function leaveAsPerson(
   own: OwnAccount,
@@ -184,6 +163,7 @@ export async function leaveAsPerson(
   await own.ports.departures
     .leave(root, { signal: request.signal, deletesAccount })
     .catch((cause: unknown) => {
+      // The error must say that this device is still in the team, while the person's other keys have gone.
       throw hasRemovedKeys ? stayedWithoutOwnKeys(cause) : cause;
     });
   return warnings;
@@ -203,43 +183,33 @@ function describeKey({ notes }: OwnAccount, root: Store, key: PubKey): string {
   return isFormer ? "your earlier recovery phrase" : "a recovery phrase";
 }
 
+/** Resolves with whether it has removed any key. */
 async function removeOtherKeys(
   own: OwnAccount,
   root: Store,
   request: LeaveRequest & { readonly isDryRun: boolean },
 ): Promise<boolean> {
   const { force = false, isDryRun, signal } = request;
-  assertNotOnlyOwner(root);
-  const authority = authorityIn(own, root, request);
-  return await new RoleChanges(own.ports).removeOwnKeys(root, { ...authority, force, isDryRun, signal });
+  const remover = chooseRemover(rankFacts(own, root), request);
+  if (remover === "only-owner") throw onlyOwner(root);
+  const { by, isPartial } = remover;
+  // The person may have a phrase in this team that is not the account's. So `given` is not checked against the account,
+  // as the result of `phraseFor` is.
+  const given = by === "given-phrase" ? request.phrase : undefined;
+  const phrase = by === "account-phrase" ? phraseFor(own, request, "leaving a team") : given;
+  return await new RoleChanges(own.ports).removeOwnKeys(root, { phrase, isPartial, force, isDryRun, signal });
 }
 
-/**
- * Chooses the phrase that removes the person's other keys, if any. With `isPartial`, keys that outrank the remover
- * stay, and only cause a warning. Without it, they make leaving fail.
- */
-function authorityIn(
-  own: OwnAccount,
-  root: Store,
-  request: LeaveRequest,
-): { phrase: string | undefined; isPartial: boolean } {
-  const recoveryKeys = usableRecoveryKeys(own.notes, root);
-  const isPhraseOlder = recoveryKeys.some((key) => !root.roster.mayRevoke(root.author, key));
-  // This device cannot remove an older recovery key, so the phrase must act. A phrase that was added late may still
-  // rank below another device, which then stays.
-  if (isPhraseOlder) return { phrase: phraseFor(own, request, "leaving a team"), isPartial: true };
-  // This device outranks the account's phrase, or the user has lost the phrase. So the device acts by itself.
-  if (recoveryKeys.length > 0 || request.withoutPhrase === true)
-    return { phrase: undefined, isPartial: true };
-  // The account's phrase is not in this team, so the given one may be the team's own, and is not checked against the
-  // account. It is needed only if there are other keys. Nothing has asked the user for a phrase yet, so a key that
-  // outranks the remover makes leaving fail, with an error that says what would remove it.
-  return { phrase: otherKeysIn(root).length > 0 ? request.phrase : undefined, isPartial: false };
-}
-
-/** The present devices and recovery keys of this node's person, except the node itself. */
-function otherKeysIn({ system, author }: Store): PubKey[] {
-  return presentKeys(system, author).filter((key) => !equalBytes(key, author));
+function rankFacts({ notes }: OwnAccount, root: Store): RankFacts {
+  const { roster, author } = root;
+  const recoveryKeys = usableRecoveryKeys(notes, root);
+  // The phrase counts as older if any key that it can sign for is beyond this device's power to revoke.
+  const rank = recoveryKeys.every((key) => roster.mayRevoke(author, key)) ? "younger" : "older";
+  return {
+    isOnlyOwner: roster.isLastOwner(author, { isPerson: true }),
+    phrase: recoveryKeys.length === 0 ? "absent" : rank,
+    hasOtherKeys: otherKeysIn(root).length > 0,
+  };
 }
 
 /** Destroys a team for all its members. Only an owner may do that. Returns warnings. */
@@ -274,6 +244,7 @@ export async function noteTeamGone(own: OwnAccount, genesisHash: Hash): Promise<
   // This ends a request to come back, which can also exist for a team that is not on the list.
   await setAbsence(inventory, genesisHash, undefined);
   if (!own.hasTeam({ genesisHash })) return;
+  // A `parting` is the account's note that a team is gone.
   await own.write({ oneofKind: "parting", parting: genesisHash });
   // With this mark, the device fetches the team again if another device puts it back on the list.
   await setAbsence(inventory, genesisHash, "left");

@@ -3,8 +3,8 @@
  *
  * In each team, a phrase acts through a *recovery key*, and a key can remove only the younger keys of its person. The
  * phrase that a move adds to a team is younger than the device, and so could not remove it after a theft. The new
- * account therefore keeps the words of the old phrase in a note, encrypted for the new phrase. A user who types the new
- * one can then act with both.
+ * account therefore keeps the words of the old phrase in a note, encrypted (*sealed*) for the new phrase. A user who
+ * types the new one can then act with both. A *phrase key* is the public key of a phrase.
  */
 import type { Store } from "@lattice/kernel";
 import { open, seal, type KeyPair } from "@lattice/keyring/hpke";
@@ -56,7 +56,10 @@ export function phrasesToJoinWith(notes: Notes, phrase: string): string[] {
   return withFormerPhrases(notes, phrase).slice(0, 1 + FORMER_ACCOUNTS_MAX);
 }
 
-/** The notes about former phrases. The cut ones come last, because a removed device has written them. */
+/**
+ * The notes about former phrases. A note is *cut* if its author was removed as of an earlier time, as after a theft.
+ * Cut notes come last, because a thief may have written them.
+ */
 export function uncutFirst({ formerPhrases }: Notes): Notes["formerPhrases"] {
   return formerPhrases.toSorted((a, b) => Number(a.isCut) - Number(b.isCut));
 }
@@ -66,7 +69,6 @@ export function uncutFirst({ formerPhrases }: Notes): Notes["formerPhrases"] {
  * root. If none has a key there, it returns the given one.
  */
 export function seniorPhrase(notes: Notes, root: Store, phrase: string): string {
-  // This shortcut only saves deriving the keys.
   if (notes.formerPhrases.length === 0) return phrase;
   const candidates = withFormerPhrases(notes, phrase).map((words) => ({
     words,
@@ -88,9 +90,7 @@ export function usableRecoveryKeys({ phraseKey, formerPhrases }: Notes, root: St
   return root.system.recoveryKeysOf(root.author).filter((key) => includesBytes(usable, key));
 }
 
-/**
- * The recovery keys of former phrases with which nobody can act in a root, usually because the move lacked their words.
- */
+/** The recovery keys of former phrases with which nobody can act, usually because the move lacked their words. */
 export function lostRecoveryKeys(notes: Notes, root: Store): PubKey[] {
   const usable = usableRecoveryKeys(notes, root);
   return formerRecoveryKeys(notes, root).filter((key) => !includesBytes(usable, key));
@@ -102,16 +102,16 @@ export function lostRecoveryKeys(notes: Notes, root: Store): PubKey[] {
  */
 export function newerRecoveryKeys(notes: Notes, root: Store): PubKey[] {
   const { system, author } = root;
-  // A key that has ended counts here, because the device that has replaced its phrase may have ended it.
+  // Keys that have lost their role count here. The device that has added a newer phrase may have ended the known one.
   const oldestFirst = system.keysOf(author).filter((key) => system.kindOf(key) === KeyKind.RECOVERY);
   // A single key cannot come after another, so the usual case needs no search.
   const hasSeveral = oldestFirst.length > 1;
   if (!hasSeveral || notes.phraseKey === undefined) return [];
 
-  // Former phrases count, because two devices may each have replaced the same lost phrase.
+  // The keys of former phrases count as known, because two devices may each have replaced the same lost phrase.
   const known = [...recoveryKeysFor(root, notes.phraseKey), ...formerRecoveryKeys(notes, root)];
   const start = oldestFirst.findIndex((key) => includesBytes(known, key));
-  // No phrase of the account is in this root, so no key is newer. Another finding reports that.
+  // No phrase of the account is in this root, so no key is newer. The status has a separate warning for that.
   if (start < 0) return [];
   const later = oldestFirst.slice(start).filter((key) => !includesBytes(known, key));
   return system.recoveryKeysOf(author).filter((key) => includesBytes(later, key));

@@ -1,8 +1,8 @@
 /**
  * Keeps the account that a device moves out of within reach, so that deleting the new one can destroy it too
- * (accounts.md). The former account gets the new phrase, as each team does, and the new one gets a link to it.
- *
- * Nothing leads the other way: the former phrase may have been found, and must not open the new account.
+ * (accounts.md). The former account gets the new recovery phrase, as each team does. The new account gets a note with a
+ * link to the former one. Nothing leads the other way: a stranger may have found the former phrase, which must not open
+ * the new account.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes } from "@lattice/model";
@@ -15,19 +15,23 @@ import { linkTo } from "../teams/team-listing.ts";
 export async function linkFormerAccount(own: OwnAccount, former: Store, signal: AbortSignal): Promise<void> {
   const { people, custody } = own.ports;
   const { phraseKey, formerPhrases } = own.notesOf(former);
-  // The links to all accounts before it are passed on. A cut one is not, because it would then count as this device's.
+  // The links to all earlier accounts are passed on, except *cut* ones: those that a removed device has noted after its
+  // theft. A copy by this device would make such a link look trustworthy.
   for (const earlier of formerPhrases)
     if (earlier.link && !earlier.isCut) await noteLink(own, earlier.phraseKey, earlier.link);
   if (phraseKey !== undefined) await noteLink(own, phraseKey, linkToHolders(own, former));
 
+  // Only a member can add the phrase. One that the former account has or has had is not added again.
   if (!own.isActive(former) || isKnownPhrase(former, people.newcomer.phraseKey!)) return;
-  // The move deletes this copy next. It goes on even if nobody has taken the phrase, and a deletion then reports that.
+  // `cover` adds the new phrase. The move deletes this copy next, so it syncs now. It goes on even if no peer gets the
+  // phrase. A later deletion then warns that it cannot enter the former account.
   if (await people.cover(former)) await custody.catchUp(former, signal);
 }
 
 /**
- * The link names the keepers and the devices that stay behind, even those without an address. A deletion concludes from
- * a link without any that the account is gone.
+ * The link names all that still hold the former account: its *keepers*, the servers that store it, and the devices that
+ * have not moved. Even devices without an address are named, because a deletion takes an account for gone if its link
+ * names nobody.
  */
 function linkToHolders(own: OwnAccount, former: Store): string {
   const link = decodeStoreLink(linkTo(own, former))!;

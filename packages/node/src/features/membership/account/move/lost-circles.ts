@@ -1,6 +1,8 @@
 /**
- * The circles that a user loses when two of their persons in a team become one (circles.md). A circle names persons, so
- * it does not follow the device.
+ * Finds the circles that a user loses when their two persons in a team become one (circles.md).
+ *
+ * A *circle* is a group of persons within a team, whose data only they can read. Say Ann has joined a team twice, and
+ * only her laptop's person is in the circle "board". When the laptop changes to her other person, it is out of "board".
  */
 import type { Store } from "@lattice/kernel";
 import { usedCirclesOf } from "@lattice/keyring";
@@ -16,6 +18,7 @@ export async function lostCircles(root: Store, target: PubKey): Promise<Reason |
   );
   if (lost.length === 0) return undefined;
 
+  // An admin can add people to a circle with a name. One without a name has fixed people, so its loss is final.
   const names = lost.flatMap(({ address }) => ("name" in address ? `"${address.name}"` : []));
   const listCount = lost.length - names.length;
   const losses = [

@@ -1,26 +1,25 @@
 /**
- * Merges two persons of a team into one, when a device moves to another account (accounts.md).
+ * Merges two persons of a team into one, when a device moves to another account (accounts.md). Driver of team-steps.ts.
  *
- * A user who has joined a team from both accounts is two persons there. The *source* is the person that this device
- * belongs to, and the *target* is the person of the new account. The user has given both phrases, so this device can
- * sign with a recovery key of each: the target's admits the device, and the source's revokes it. The source ends with
- * its last device.
+ * Say Ann has joined a team from each of her two accounts, so the team sees two persons. The *source* is the person
+ * that this device belongs to, and the *target* is the person of the new account. Ann has given both phrases, so this
+ * device can sign with each person's *recovery key*, through which a phrase acts in a team. The target's key admits the
+ * device, and the source's key revokes it. When the source loses its last device, its key gives up its own role too.
  */
 import type { Store } from "@lattice/kernel";
 import { coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
-import { mayAdminister, Role } from "@lattice/systemstore";
+import { mayAdminister, NONCE_BYTES, Role } from "@lattice/systemstore";
 import { isMigrated } from "../../people/migration/assert-migrated.ts";
 import { teamName } from "../../../../stores/store-name.ts";
-import { RevocationPlan } from "../../members/revocation-plan.ts";
+import { planRevocation, revocationStep } from "../../members/revocation-steps.ts";
 import { grantRole, isOwnPerson, stepDownAs } from "../../members/role-steps.ts";
 import { seenWrites } from "../../members/seen-writes.ts";
-import { keyActor, type Actor } from "../../people/actor.ts";
-import { boxTag, recoveryKeysWith } from "../../people/boxes.ts";
+import type { Actor } from "../../people/actor.ts";
 import { admission, naming } from "../../people/enrolment.ts";
 import { presentKeys } from "../../people/grants.ts";
-import { keysOfPhrase, openBox } from "../../people/phrase/phrase.ts";
 import { turnToSeniors } from "../../people/rank/seniors.ts";
 import type { AccountPorts } from "../account-ports.ts";
+import { isMergeSafe, mergeWrites, type MergeWrite } from "./team-steps.ts";
 
 /** A recovery key of each person, ready to sign. */
 interface Merge {
@@ -28,29 +27,15 @@ interface Merge {
   readonly target: Actor;
 }
 
-/** The present recovery keys that a phrase opens in a root, whichever person they belong to. */
-export function actorsOf(root: Store, phrase: string, { clock }: AccountPorts): Actor[] {
-  const keys = keysOfPhrase(phrase);
-  const { system, genesisHash } = root;
-  return recoveryKeysWith(system, boxTag(keys.publicKey, genesisHash)).flatMap(({ key, sealed }) => {
-    // A box has a public *tag*, by which its phrase finds it. Anybody can copy a tag, so a key counts only if the
-    // phrase opens its box.
-    const signer = openBox(keys, sealed, genesisHash);
-    return signer && equalBytes(signer.publicKey, key) ? keyActor(root, signer, clock) : [];
-  });
-}
-
-/** Whether `mergePersons` would leave this device in the target. */
 export function mayMerge(root: Store, { source, target }: Merge): boolean {
   const { system, roster, author, gate } = root;
-  // `gate.check` returns a block if the action is refused.
-  // "device-write" is a write about this node's own person, which even a reader may make.
-  const mayWrite = isMigrated(root) && !gate.check("device-write");
-  if (!mayWrite || !isOwnPerson(root, source.key) || !roster.mayRevoke(source.key, author)) return false;
-  // A device whose role was ever lowered has revocations. They would end its new grant too, and only an admin lifts
-  // them.
-  const hasRevocations = system.revocationsOf(author) !== undefined;
-  return !hasRevocations || roster.can(target.key, "admin") || roster.can(source.key, "admin");
+  return isMergeSafe({
+    // A "device-write" is about this node's own person, so even a reader may make it.
+    mayWrite: isMigrated(root) && gate.check("device-write") === undefined,
+    mayRevokeDevice: isOwnPerson(root, source.key) && roster.mayRevoke(source.key, author),
+    hasRevocations: system.revocationsOf(author) !== undefined,
+    isEitherAdmin: roster.can(target.key, "admin") || roster.can(source.key, "admin"),
+  });
 }
 
 /** The caller has checked `mayMerge`. Returns warnings. */
@@ -74,30 +59,26 @@ export async function mergePersons(root: Store, merge: Merge, ports: AccountPort
     (key) => !equalBytes(key, author) && !equalBytes(key, source.key),
   );
   // `isMember` is true only for devices, so if none is left, the other keys are recovery keys.
-  const isLastDevice = !otherKeys.some((key) => system.isMember(key));
-  const admit = (): Promise<unknown> => admitThisDevice(root, target, ports);
-  const revoke = (): Promise<unknown> => {
-    // The recovery keys of the source's other phrases go with its last device, as far as the signing key outranks them.
-    const phrases = isLastDevice ? otherKeys.filter((key) => roster.mayRevoke(source.key, key)) : [];
+  const hasOtherDevices = otherKeys.some((key) => system.isMember(key));
+  const write = (kind: MergeWrite): Promise<unknown> => {
+    if (kind === "admit") return admitThisDevice(root, target, ports);
+    if (kind === "step-down")
+      return stepDownAs(root, source, { role: Role.UNSPECIFIED, random: ports.random });
+    // If this is the source's last device, its other phrases go too. The signing key can revoke only younger ones.
+    const phrases = hasOtherDevices ? [] : otherKeys.filter((key) => roster.mayRevoke(source.key, key));
     return revokeKeys(root, { actor: source, targets: [author, ...phrases] }, ports);
   };
-
-  // An admin's revocation would end the new grant too, so it comes first, and the admission lifts it. Only an admin can
-  // lift one. So any other revocation comes second, and ends only the grant in its own person. Nothing is awaited
-  // between the writes, so that no peer sees this device without a role.
-  const writes = isSourceAdmin ? [revoke(), admit()] : [admit(), revoke()];
-  // A key cannot revoke itself, so the source's recovery key steps down to no role.
-  if (isLastDevice) writes.push(stepDownAs(root, source, { role: Role.UNSPECIFIED, random: ports.random }));
-  await Promise.all(writes);
+  // Nothing is awaited between the writes, so that no peer sees this device without a role.
+  await Promise.all(mergeWrites({ isAdmin: isSourceAdmin, hasOtherDevices }).map(write));
 
   // A name that this device has given its old person now counts for the target, which should keep its own. The target's
   // phrase writes that, so that a later removal of this device does not bring the other name back.
   if (targetName !== undefined && targetName !== system.personName(target.key))
     await target.write(naming(targetName));
 
-  if (!isLastDevice) return [twoMembers(root, source.key)];
+  if (hasOtherDevices) return [twoMembers(root, source.key)];
   const lowered = roster.roleOf() < sourceRole ? ", and you have the lower of the two roles" : "";
-  // Any removal ends the team's invites for groups, even without an op that closes them.
+  // An invite that several people can use ends with any removal in the team, including the revocation above.
   const text = `you are now one member of "${team}"${lowered}. Its invites for groups have ended. Rows that only their author may edit stay those of the second one, "${sourceName}": admins can edit them, and you can copy them`;
   return [coded("members-merged", { team }, text)];
 }
@@ -105,20 +86,22 @@ export async function mergePersons(root: Store, merge: Merge, ports: AccountPort
 function admitThisDevice(root: Store, target: Actor, { signer }: AccountPorts): Promise<unknown> {
   const { system, roster, author, genesisHash } = root;
   const seat = { genesisHash, person: system.personOf(target.key), role: roster.roleOf(target.key) };
-  // An admission names the revocations that it lifts.
+  // An admission lifts only the earlier revocations that it names in `after`.
   const after = system.revocationsOf(author);
   return target.write([admission(signer, seat, { ...(after && { after }) })]);
 }
 
-/** Takes keys out of the actor's person, with a cut that keeps all their writes so far. */
+/**
+ * Takes keys out of the actor's person. Their *cut*, the point after which their writes do not count, keeps all so far.
+ */
 function revokeKeys(
   root: Store,
   { actor, targets }: { readonly actor: Actor; readonly targets: PubKey[] },
   { catalog, clock, random }: AccountPorts,
 ): Promise<unknown> {
-  // `isOfDevice` leaves the rest of the person in the team. `isSynced` concerns only the closing of invites, and has no
-  // effect here, because only the plan's revocations are written.
-  const plan = new RevocationPlan(root, {
+  // `isOfDevice` leaves the rest of the person in the team. `isSynced` only decides how the plan ends invites. It has
+  // no effect here, because only the plan's revocations are written.
+  const plan = planRevocation(root, {
     actor: actor.key,
     targets,
     role: Role.UNSPECIFIED,
@@ -127,25 +110,25 @@ function revokeKeys(
   });
   // This writes no cut in any child store. An admin's node adds those later, and keeps the writes that are in `seen` or
   // before `atMs`. That time is rounded up, so that it is also after a write of this very millisecond.
-  const cutOf = (member: PubKey) => ({
+  const fieldsOf = (member: PubKey) => ({
+    member,
+    nonce: random.bytes(NONCE_BYTES),
     children: [],
     seen: seenWrites(catalog.below(root), { member, sinceMs: undefined }),
     atMs: BigInt(Math.ceil(clock.now()) + 1),
   });
-  return actor.write(plan.steps(random, cutOf).revocations);
+  return actor.write(targets.map((member) => revocationStep(root, plan, fieldsOf(member))));
 }
 
-/**
- * The warning for a user who is still two persons. `sourceKey` is any key of the source, which this device may have
- * left.
- */
+/** The warning for a user who is still two persons. `sourceKey` is any key of the source. */
 export function twoMembers(root: Store, sourceKey: PubKey): Reason {
   const team = teamName(root);
   const member = root.system.personName(sourceKey);
-  // Either the merge was impossible, and this device is still in the source, or only other devices are.
+  // If this device is still in the source, the merge was impossible. Otherwise only other devices are left there.
   const remedy = isOwnPerson(root, sourceKey)
     ? "when all has synced, empty this device and link it again"
     : `move the other devices of "${member}" too, if they still exist`;
+  // This advises another device of the user, or another person, that may remove the source.
   const seniors = turnToSeniors(root, presentKeys(root.system, sourceKey));
   const removal = seniors ? reason`; if "${member}" remains, ${seniors} to remove it` : "";
   const text = reason`you are still two members of "${team}": ${remedy}${removal}`;

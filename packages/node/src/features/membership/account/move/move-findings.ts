@@ -1,8 +1,11 @@
 /**
- * The warnings about a device's move from one account to another (accounts.md).
+ * The lasting warnings about a device's move from one account to another (accounts.md).
  *
- * A move takes along one device, and adds the new account's phrase to its teams. The new phrase cannot remove devices
- * that are older than it. The devices that have not moved warn when they see a phrase that they do not know.
+ * A move takes along one device, and adds the new account's recovery phrase to its teams. A key *outranks* the younger
+ * keys of its person, and can remove only those. So that phrase cannot remove older devices.
+ *
+ * Say Ann moves her laptop, but not her phone. The phone then sees a phrase in her teams that its account does not
+ * know. That is a *newer phrase*.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, reason, type PubKey, type Reason } from "@lattice/model";
@@ -39,7 +42,7 @@ export function newerPhraseFindings(own: OwnAccount, root: Store): Reason[] {
 /** The device that has added the first of the newer phrases to a root. */
 export function newerPhraseMaker(own: OwnAccount, root: Store): { key: PubKey; name: string } | undefined {
   const { system } = root;
-  // Later phrases may come from devices that the oldest has admitted, and then go with it.
+  // Only the oldest one matters. Later ones may come from devices that it has admitted, and are then removed with it.
   const [recoveryKey] = newerRecoveryKeys(own.notes, root);
   if (recoveryKey === undefined) return undefined;
   // The key is present, so the log has its admission.
@@ -65,6 +68,7 @@ export function outrankedFindings(own: OwnAccount, root: Store, device: PubKey):
   const { clock, holdings } = own.ports;
   if (clock.now() - holdings.activeMs(root, device) >= CUT_WARNING_MS) return [];
   const member = deviceNameIn(root, device);
+  // This advises another device or person that may remove it. If there is none, only a copy of the team is rid of it.
   const remedy = turnToSeniors(root, [device]) ?? advice("copy-store", "copy the team");
   const removable = { targets: [device], lostPhrases: lostRecoveryKeys(own.notes, root) };
   const ifFound = needsLostPhrase(root, removable)

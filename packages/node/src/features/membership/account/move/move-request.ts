@@ -1,6 +1,9 @@
+/**
+ * The requests for a *move*, in which a device takes its teams and private tables into another account of its user. A
+ * *renewal* is a move into a new account, made only to replace the recovery phrase (accounts.md).
+ */
 import type { Hash, Reason } from "@lattice/model";
 
-/** What a user gives to move a device, with its teams and private tables, from its present account into another one. */
 export interface MoveRequest {
   /**
    * The recovery phrase of the new account. The move gives that account all teams and the old phrase, so the user must
@@ -8,32 +11,39 @@ export interface MoveRequest {
    */
   readonly phrase: string;
   /**
-   * The phrase of the present account. It is needed because the new phrase ranks below this device in its teams, and
-   * could not remove it after a theft. Default: the one that is still on this device.
+   * The phrase of the present account. A key can remove only younger keys of its person, and the new phrase enters the
+   * teams after this device. So only the old phrase could remove this device after a theft. Default: the phrase that is
+   * still on this device.
    */
   readonly oldPhrase?: string | undefined;
-  /** Goes on without the old phrase, with private tables that may be incomplete, and without circles. */
+  /**
+   * Goes on without the old phrase, with private tables that may be incomplete, and even if the user loses a circle.
+   */
   readonly force?: boolean | undefined;
   readonly signal: AbortSignal;
 }
 
 export interface RenewalRequest extends Pick<MoveRequest, "force" | "signal"> {
-  /** The words of the phrase that is to end. Without them, it stays wherever it outranks this device. */
+  /**
+   * The words of the phrase that is to end. Without them, it stays in each team that has had it longer than this
+   * device.
+   */
   readonly oldPhrase?: string | undefined;
 }
 
 export interface MoveOrRenewal extends Omit<MoveRequest, "phrase"> {
-  /** An implicit account follows a link without the phrase of the new account. `linked` then names that account. */
-  readonly phrase?: string | undefined;
-  readonly linked?: Hash;
   /**
-   * The user moves only to get a new phrase. So this device has just generated `phrase`, and
-   * keeps it until the user has saved it.
+   * Undefined if the device follows a link out of an *implicit* account: one that was created without asking the user.
+   * Such a move needs no words.
    */
+  readonly phrase?: string | undefined;
+  /** The genesis hash of the new account. Default: the one that follows from `phrase`. */
+  readonly linked?: Hash;
+  /** This device has just generated `phrase`, and keeps it until the user has saved it. */
   readonly isRenewal?: boolean;
 }
 
-/** What a step needs of `Move`, which itself loads the steps. */
+/** The part of `Move` that its steps call. They cannot import that class, because the imports would form a cycle. */
 export interface Mover {
   run(request: MoveOrRenewal, enter: () => Promise<unknown>): Promise<{ warnings: Reason[] }>;
 }

@@ -27,7 +27,10 @@ function passkeysLeftBehind(former: Store): Reason[] {
   return [coded("passkeys-not-moved", {}, text)];
 }
 
-/** `ownKeepers` are the keepers that hold an account under a token of its own, and not for the sake of a team. */
+/**
+ * A *keeper* is a server that stores encrypted copies. It usually holds an account because it holds one of its teams.
+ * `ownKeepers` hold it under an access token of the account's own, which does not move.
+ */
 function tokenLeftBehind(own: OwnAccount, former: Store): Reason[] {
   const hadToken = own.notesOf(former).ownKeepers.size > 0;
   if (!hadToken || own.notes.ownKeepers.size > 0) return [];
@@ -47,12 +50,14 @@ function devicesLeftBehind(own: OwnAccount, former: Store): Reason[] {
 }
 
 /**
- * Names the teams in which the new phrase cannot remove this device, not even through a *former phrase*: one of an
- * earlier account, whose words the new account keeps.
+ * Names the teams in which the new phrase cannot remove this device, because a key can remove only younger keys of its
+ * person. A team is not named if a *former phrase* can do it: one of an earlier account, whose words the new account
+ * keeps.
  */
 export function phraseAddedLate(own: OwnAccount): Reason[] {
   const isLate = (root: Store): boolean =>
     !usableRecoveryKeys(own.notes, root).some((key) => root.roster.mayRevoke(key, root.author));
+  // Any role includes reading, so this asks whether an old phrase still has a role.
   const hasOldPhrase = (root: Store): boolean =>
     formerRecoveryKeys(own.notes, root).some((key) => root.roster.can(key, "read"));
   return [...Map.groupBy(own.teams().filter(isLate), hasOldPhrase)].map(([isOldValid, roots]) => {

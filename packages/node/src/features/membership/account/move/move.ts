@@ -4,11 +4,9 @@
  * A user needs that if they have two accounts, or have lost their phrase. The device keeps its key, and so its roles in
  * the teams. The old account only gains the new phrase, so its other devices keep working.
  *
- *   no move --#begin--> begun --#begin--> entering --enter--> entered --#finish--> no move, in the new account
- *      ^------goBack------┴------------------┘
- *
- * A `PendingMove` is saved in the three middle stages. The stage itself is not saved; `stageOf` derives it, also after
- * a crash.
+ * A move has four parts. `prepareMove` checks it, `#begin` switches the node's settings, the caller enters the new
+ * account, and `#finish` transfers what the old one has. If it fails before the device is in the new account, `goBack`
+ * restores the settings.
  */
 import { LatticeError, reason, reasonOf, toHex, withOutcome, type Reason } from "@lattice/model";
 import { loadRareSteps } from "#rare-account-steps";
@@ -20,14 +18,7 @@ import type { OwnAccount } from "../own-account.ts";
 import { openFormerPhrase, sealFormerPhrase } from "./former-phrases.ts";
 import type { MoveOrRenewal } from "./move-request.ts";
 import { pendingMove, setPendingMove, type PendingMove } from "./pending-move.ts";
-
-type Stage =
-  /** The move is saved, but the node's settings still name the old account. */
-  | "begun"
-  /** The settings name the new account, which has not admitted this device yet. */
-  | "entering"
-  /** The device is in the new account, so the move can only be finished. */
-  | "entered";
+import { stepsToGoBack, stepsToSwitch, type SwitchStep } from "./switch-steps.ts";
 
 export class Move {
   readonly #tasks: AccountTasks;
@@ -46,7 +37,8 @@ export class Move {
     enter: () => Promise<Result>,
   ): Promise<{ result: Result; warnings: Reason[] }> {
     return this.#turns.take("move", async () => {
-      // This also loads what `#finish` needs, so a page that cannot load it has changed nothing.
+      // A web page loads these rare steps on demand. They include `#finish`'s, so a failed load comes before any
+      // change.
       const { prepareMove } = await loadRareSteps();
       const own = this.#own;
       const newAccountHex = toHex(request.linked ?? own.genesisOf(request.phrase!).hash);
@@ -64,32 +56,31 @@ export class Move {
         await this.goBack();
         if (!own.isMoving) throw cause;
         const text = reason`this device is in the new account, but its move is not finished; repeat it to finish: ${reasonOf(cause)}`;
+        // The outcome "written" tells the caller that the failed call has changed something.
         throw withOutcome(cause, "written", text);
       }
     });
   }
 
   /** Saves the settings of the old account, and then replaces them with those of the new one. */
-  async #begin(newAccountHex: string, request: MoveOrRenewal): Promise<void> {
-    const { ports } = this.#own;
+  async #begin(accountHex: string, request: MoveOrRenewal): Promise<void> {
+    const { inventory, people, random } = this.#own.ports;
     const unsavedPhrase = this.#own.phrase.unsaved;
-    const { inventory, people, random } = ports;
     const { phrase, oldPhrase = unsavedPhrase, isRenewal } = request;
-    const newPhraseKey = phrase === undefined ? undefined : keysOfPhrase(phrase).publicKey;
+    const phraseKey = phrase === undefined ? undefined : keysOfPhrase(phrase).publicKey;
 
-    await setPendingMove(inventory, {
+    const move = {
       accountHex: accountHexIn(inventory),
       phraseKey: people.newcomer.phraseKey,
       unsavedPhrase,
       sealedPhrase:
-        oldPhrase === undefined
-          ? undefined
-          : newPhraseKey && sealFormerPhrase(oldPhrase, newPhraseKey, random),
-    });
-    await setAccountHex(inventory, newAccountHex);
-    // A user who has typed the new phrase has it elsewhere. In a renewal, this device has the only copy so far.
-    await setUnsavedPhrase(inventory, isRenewal ? phrase : undefined);
-    await people.usePhrase(newPhraseKey);
+        oldPhrase === undefined ? undefined : phraseKey && sealFormerPhrase(oldPhrase, phraseKey, random),
+    };
+    // A user who has typed the new phrase has it elsewhere. In a *renewal*, this device has generated it, so it keeps
+    // the words as `unsavedPhrase` until the user has saved them.
+    await this.#apply(
+      stepsToSwitch(move, { accountHex, phraseKey, unsavedPhrase: isRenewal ? phrase : undefined }),
+    );
   }
 
   /** Transfers what the old account has, and ends the move. Returns warnings. */
@@ -98,21 +89,20 @@ export class Move {
     const own = this.#own;
     const { inventory, people } = own.ports;
     const move = pendingMove(inventory);
-    const former = own.formerEntry?.store;
     // No move has begun if the old account was unused, or if the device was in the new one already.
     if (move === undefined) return [];
     // The new account must not have ended, because the transfer writes to it, and then deletes the old copy.
     own.activeRootOrThrow();
-    // The transfer gives the node's phrase key to the teams, so that must be the new one. A crash in `#begin` can leave
-    // the old one, and `goBack` does not undo such a move if the device was a member of the new account already.
+    // The transfer adds the node's phrase to the teams, so the node must use the new one. A crash in `#begin` can leave
+    // the old one in the settings. `goBack` does not repair that if the device was in the new account already.
     const phraseKey = phrase === undefined ? own.notes.phraseKey : keysOfPhrase(phrase).publicKey;
     if (phraseKey === undefined) throw new LatticeError("unavailable", "it lacks the keys of that account");
     await people.usePhrase(phraseKey);
 
     // An old account that is there but not open has yet to be transferred, so the move must not end. If it is gone, an
-    // earlier attempt has transferred and deleted it. `former` is this entry's store, read earlier for no special
-    // reason.
+    // earlier attempt has transferred and deleted it.
     const { formerEntry } = own;
+    const former = formerEntry?.store;
     if (formerEntry !== undefined && former === undefined) {
       const text = reason`the old account is not open: ${formerEntry.problem}`;
       throw new LatticeError("failed-precondition", text);
@@ -122,42 +112,41 @@ export class Move {
 
     await setPendingMove(inventory, undefined);
     this.#tasks.noteChange();
-    // The process may end next, so the background work runs now, and the keepers get the account and the teams.
+    // The process may end next, so the background work runs now, and sends the account and the teams to their
+    // *keepers*, the servers that store them.
     await this.#tasks.settle(...own.teams());
     return warnings;
   }
 
-  /**
-   * Returns to the old account, unless this device has entered the new one. The node also calls this when it starts.
-   */
+  /** Returns to the old account, unless this device has entered the new one. The node also calls this at its start. */
   async goBack(): Promise<void> {
     const own = this.#own;
-    const { inventory, people } = own.ports;
+    const { inventory } = own.ports;
     const move = pendingMove(inventory);
     if (move === undefined) return;
-    await own.inTurn(async () => {
-      const stage = stageOf(own, move);
-      if (stage === "entered") return;
-      // The settings name the new account here, so this discards what the failed attempt has fetched of that one.
-      if (stage === "entering") await own.discard();
-      // The saved move is deleted last, so that the next start repeats these steps after a crash.
-      await people.usePhrase(move.phraseKey);
-      await setUnsavedPhrase(inventory, move.unsavedPhrase);
-      await setAccountHex(inventory, move.accountHex);
-      await setPendingMove(inventory, undefined);
+    await own.inTurn(() => {
+      const copy = own.root ? "admitted" : own.whyClosed ? "not-open" : "unadmitted";
+      return this.#apply(stepsToGoBack(move, { accountHex: accountHexIn(inventory), copy }));
     });
     this.#tasks.noteChange();
   }
+
+  async #apply(steps: readonly SwitchStep[]): Promise<void> {
+    const { inventory, people } = this.#own.ports;
+    for (const step of steps) {
+      if (step.kind === "set-move") await setPendingMove(inventory, step.move);
+      if (step.kind === "set-account") await setAccountHex(inventory, step.accountHex);
+      if (step.kind === "set-unsaved-phrase") await setUnsavedPhrase(inventory, step.phrase);
+      if (step.kind === "set-phrase-key") await people.usePhrase(step.phraseKey);
+      if (step.kind === "discard-account") await this.#own.discard();
+    }
+  }
 }
 
-function stageOf(own: OwnAccount, move: PendingMove): Stage {
-  if (accountHexIn(own.ports.inventory) === move.accountHex) return "begun";
-  // A copy that is not open may have admitted this device, so it must not be discarded.
-  const mayBeAdmitted = own.root !== undefined || own.whyClosed !== undefined;
-  return mayBeAdmitted ? "entered" : "entering";
-}
-
-/** Undefined if the move began without the old phrase. */
+/**
+ * Decrypts the old phrase that `#begin` has saved. If it has encrypted none, this returns the phrase that was still on
+ * the device, if any.
+ */
 function oldPhraseOf(move: PendingMove, newPhrase: string | undefined): string | undefined {
   const { phraseKey, sealedPhrase, unsavedPhrase } = move;
   if (phraseKey === undefined || sealedPhrase === undefined || newPhrase === undefined) return unsavedPhrase;

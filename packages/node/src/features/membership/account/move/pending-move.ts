@@ -9,17 +9,21 @@ import type { Inventory } from "../../../../stores/inventory.ts";
 
 const SETTING = "account-move";
 
-/** All fields describe the old account. */
-export interface PendingMove {
-  /** Its genesis hash. The type allows undefined only because that of the node's setting does. */
+/** The settings of a node that belong to its account. */
+export interface AccountSettings {
+  /** The account's genesis hash. */
   readonly accountHex: string | undefined;
   /** The public key of its recovery phrase. */
   readonly phraseKey: Uint8Array | undefined;
-  /** Its phrase, if that was still on this device because the user had not written it down. Going back restores it. */
+  /** Its phrase, if that is still on this device because the user has not written it down. */
   readonly unsavedPhrase: string | undefined;
+}
+
+/** All fields describe the old account. */
+export interface PendingMove extends AccountSettings {
   /**
-   * Its phrase, encrypted for the new one. Finishing the move after a crash needs it, and the user then types only the
-   * new phrase. Undefined if the move began without it.
+   * The old phrase, encrypted for the new phrase. Finishing the move after a crash needs the old one, and the user then
+   * types only the new one. Undefined if the move began without the words of either.
    */
   readonly sealedPhrase: Uint8Array | undefined;
 }

@@ -2,19 +2,18 @@
  * Takes the private tables along when a device moves from one account to another (accounts.md).
  *
  * The private tables are the rows that an app keeps for one person, in a child store of the account. The two accounts
- * have different keys, and the new one may have rows of its own. So the rows and their files are written again, and
- * merged.
+ * have different encryption keys, and the new one may have rows of its own. So the rows and their files are written
+ * again, and merged.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
-import { copyState } from "../../../history/copy/copy-content.ts";
+import { copyState } from "@lattice/kernel/internal/copy-content";
 import { fetchFiles, recodeFiles } from "../../../history/copy/copy-files.ts";
 import { dataChildName, hasNoData, ROWS_TYPE } from "../data-store.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { maySkipSync } from "./move-checks.ts";
 
-/**
- * Fetches the files that an account's private rows refer to. Resolves with whether this device then has all of them.
- */
+/** Fetches the files of an account's private rows. Resolves with whether this device then has all of them. */
 export async function fetchPrivateFiles(
   own: OwnAccount,
   account: Store,
@@ -28,10 +27,7 @@ export async function fetchPrivateFiles(
   return unavailable.length === 0;
 }
 
-/**
- * Copies the rows of the account `former` into this node's present one. Repeating it writes nothing twice. Returns
- * warnings.
- */
+/** Copies the rows of the account `former` into the present one, and returns warnings. It writes nothing twice. */
 export async function copyPrivateTables(
   own: OwnAccount,
   former: Store,
@@ -44,7 +40,7 @@ export async function copyPrivateTables(
   await own.privateStore(ROWS_TYPE);
   await syncNewAccount(own, signal);
 
-  // A sync can replace a store by switching it to another checkpoint, so both are looked up now.
+  // A sync can replace a `Store` object, when a snapshot replaces its log. So both are looked up only now.
   const from = tablesOf(own, former)!;
   const to = tablesOf(own, own.rootOrThrow())!;
   // A file gets other hashes in the new store, and `rewrite` puts those into the rows.
@@ -73,14 +69,11 @@ export async function copyPrivateTables(
  */
 async function syncNewAccount(own: OwnAccount, signal: AbortSignal): Promise<void> {
   const { custody, membership } = own.ports;
-  const isSynced = await custody.catchUp(own.rootOrThrow(), signal);
-  const hasOtherDevices = own.devices.length > 1;
-  // If this is the account's only device, the move assumes that nobody else has written rows.
-  if (isSynced || !hasOtherDevices) return;
-  // An account without a keeper may have lost its other devices permanently, so the move does not wait for them.
-  if (membership.keepersOf(own.rootOrThrow()).length === 0) return;
+  if (await custody.catchUp(own.rootOrThrow(), signal)) return;
+  const hasKeeper = membership.keepersOf(own.rootOrThrow()).length > 0;
+  if (maySkipSync({ hasOtherDevices: own.devices.length > 1, hasEnded: false, hasKeeper })) return;
   const what = "the private tables of the new account have not synced";
-  // A keeper that has answered with a refusal is not called unreachable.
+  // A *keeper* is a server that stores the account. One that answers but refuses gets its own error, not "unreachable".
   const [refusal] = own.encryption.keepers.troubles(own.rootOrThrow());
   if (refusal !== undefined)
     throw new LatticeError(
@@ -98,9 +91,9 @@ async function syncNewAccount(own: OwnAccount, signal: AbortSignal): Promise<voi
 export function hasOnlyTables(own: OwnAccount, account: Store): boolean {
   const { catalog } = own.ports;
   const tables = tablesOf(own, account);
-  // A state that is incomplete hides some writes from the copy.
+  // `copyState` reads the state, so it misses the writes that an incomplete state does not show.
   const isCopied = (store: Store): boolean => store === tables && store.state?.isComplete === true;
-  // The subtree includes the account's root, whose notes are system ops and so do not count as data.
+  // The subtree includes the account's root. Its notes, such as the list of teams, do not count as data.
   return catalog
     .subtree(catalog.entryOf(account)!)
     .every(({ store }) => store !== undefined && (isCopied(store) || hasNoData(store)));

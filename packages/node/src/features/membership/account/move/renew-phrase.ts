@@ -1,9 +1,14 @@
 /**
- * Gives a person a new recovery phrase, and ends the old one as far as the rules allow (accounts.md).
+ * Gives a person a new recovery phrase, and ends the old one wherever that is possible (accounts.md).
  *
- * The phrase determines the account, so the device first moves to a new one. Then the old phrase's recovery keys end.
- * This device revokes those that it outranks. Any other must step down, which needs the old words. A call with the words
- * of a former phrase only ends them, so repeating a call finishes it.
+ * The phrase determines the account, so the device first *moves*: it takes its teams into the new phrase's account. It
+ * then ends the old phrase's *recovery key* in each root store, which is the key through which a phrase signs there.
+ *
+ * A key *outranks* the keys that its person has gained after it, and may revoke only those. Say Ann's laptop has added
+ * her old phrase to a team. The laptop can then revoke it. But if Ann has joined with that phrase, its key is older
+ * than the laptop. It must give up its own role, for which Ann must type the old words.
+ *
+ * A call with the words of a former phrase only ends that phrase, so repeating a call finishes it.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, codeIn, equalBytes, reason, reasonOf, type Reason } from "@lattice/model";
@@ -22,8 +27,10 @@ import { saveAccount } from "../save-account.ts";
 import { withFormerPhrases } from "./former-phrases.ts";
 import type { Mover, RenewalRequest } from "./move-request.ts";
 import { phraseAddedLate } from "./move-warnings.ts";
+import { planRenewal, type RenewalFacts } from "./renewal-plan.ts";
 
 interface OldPhrase {
+  /** The phrase's public key. */
   readonly phraseKey: Uint8Array;
   /** Undefined if the phrase is lost. */
   readonly words: string | undefined;
@@ -31,7 +38,9 @@ interface OldPhrase {
 
 const REPEAT = advice("give-old-phrase", "repeat this with the old phrase");
 
-/** Returns warnings. The new phrase stays on this device until it is confirmed. */
+/**
+ * Returns warnings. The new phrase stays on this device, as `own.phrase.unsaved`, until the user confirms their copy.
+ */
 export async function renewPhrase(
   tasks: AccountTasks,
   move: Mover,
@@ -41,26 +50,24 @@ export async function renewPhrase(
   const { oldPhrase } = request;
   const hasOnlyStores = own.entry === undefined && own.otherRoots().length > 0;
   if (hasOnlyStores && oldPhrase === undefined) return await startAccount(tasks, move);
-  // Another device may have made an account with the old phrase, which must end there too.
-  if (hasOnlyStores) await saveAccount(tasks, move, { phrase: oldPhrase });
+  // Another device may have made an account with the old phrase, which must end there too. So this finds or creates
+  // that account first. With `force`, it goes on even if a *keeper*, a server that may store the account, does not
+  // answer.
+  if (hasOnlyStores) await saveAccount(tasks, move, { phrase: oldPhrase, mayMissAccount: request.force });
 
-  const account = own.activeRootOrThrow();
+  own.activeRootOrThrow();
   const oldKey = oldPhrase === undefined ? own.notes.phraseKey : keysOfPhrase(oldPhrase).publicKey;
-  const isPresent = oldPhrase !== undefined && isPhraseKeyOf(account, oldKey!);
-  // An unfinished move may not have noted the former phrase yet.
-  const isFormer = oldPhrase !== undefined && !isPresent && !own.isMoving;
-  if (isFormer && !isFormerPhrase(own, oldKey!))
-    throw wrongPhrase("this is neither your present recovery phrase nor an earlier one: correct it");
-
-  const ofMove = isFormer ? [] : await moveOn(tasks, move, { ...request, isPresent });
-  if (oldKey === undefined || !isFormerPhrase(own, oldKey)) return ofMove;
+  const ofMove = await moveOn(tasks, move, request);
+  // A phrase is ended only after the account has noted it as a former one, so that the present one never ends.
+  if (oldKey === undefined || kindOfPhrase(own, oldKey) !== "former") return ofMove;
 
   const ofTeams = await endInTeams(own, oldPhrasesOf(own, { phraseKey: oldKey, words: oldPhrase }));
   const ofAccount = oldPhrase === undefined ? [] : await endInFormerAccount(own, oldPhrase, request.signal);
   // The process may end next, and other nodes refuse the old phrase only once they have heard of this.
   await Promise.all(own.otherRoots().map((root) => own.ports.custody.catchUp(root, request.signal)));
   await tasks.settle(...own.otherRoots());
-  // The move has judged the ranks of the phrases before the old one ended.
+  // `phraseAddedLate` names the teams in which the new phrase is too young to remove this device. The move has given
+  // that warning while the old phrase still worked, so it is computed again.
   const stillTrue = ofMove.filter((warning) => codeIn(warning)?.code !== "phrase-added-late");
   return [...stillTrue, ...phraseAddedLate(own), ...ofTeams, ...ofAccount];
 }
@@ -68,34 +75,45 @@ export async function renewPhrase(
 /** A node without an account has nothing to move. Its first account simply gets the new phrase. */
 async function startAccount(tasks: AccountTasks, move: Mover): Promise<Reason[]> {
   const { own } = tasks.parts;
+  // `force` creates the account with a new phrase. Without it, the call would ask for the stores' lost phrase.
   const ofSaving = await saveAccount(tasks, move, { force: true });
+  // This revokes the person's other phrases wherever this device outranks them.
   const leftToDo = await new PhraseReplacement(own.ports).run({ phrase: own.phrase.unsaved! });
   await tasks.settle(...own.teams());
   return [...ofSaving, ...leftToDo];
 }
 
-/** `isPresent` says that the user has given the words of the present account. */
-async function moveOn(
-  tasks: AccountTasks,
-  move: Mover,
-  { isPresent, ...request }: RenewalRequest & { readonly isPresent: boolean },
-): Promise<Reason[]> {
+/** Moves into the account of the next phrase, unless an earlier call has done that. Returns warnings. */
+async function moveOn(tasks: AccountTasks, move: Mover, request: RenewalRequest): Promise<Reason[]> {
   const { own } = tasks.parts;
-  // A move would keep an unused account, and so its phrase.
-  if (isPresent && own.isUnused) await own.inTurn(() => own.discard());
-  // A phrase that is still on this device is not lost, and may be that of an earlier attempt.
-  const phrase = (isPresent ? undefined : own.phrase.unsaved) ?? (await own.ports.people.newPhrase());
+  const { oldPhrase } = request;
+  const plan = planRenewal({
+    oldPhrase: oldPhrase === undefined ? "nothing" : kindOfPhrase(own, keysOfPhrase(oldPhrase).publicKey),
+    isMoving: own.isMoving,
+    isUnused: own.isUnused,
+    hasUnsavedPhrase: own.phrase.unsaved !== undefined,
+  });
+  if (plan === "only-end") return [];
+  if (plan === "refuse")
+    throw wrongPhrase("this is neither your present recovery phrase nor an earlier one: correct it");
+  // The account holds nothing, so a move would not leave it, and the old phrase would stay. `discard` deletes it from
+  // this device, so that `ensureAccount` creates a new one.
+  if (plan === "replace") await own.inTurn(() => own.discard());
+  const phrase = plan === "move-to-unsaved-phrase" ? own.phrase.unsaved : await own.ports.people.newPhrase();
   // With `isRenewal`, the move stores `phrase` as the unsaved one, from which the new account is then created.
   const { warnings } = await move.run({ ...request, phrase, isRenewal: true }, () => ensureAccount(tasks));
   return warnings;
 }
 
-function isFormerPhrase(own: OwnAccount, key: Uint8Array): boolean {
-  const isNoted = own.notes.formerPhrases.some(({ phraseKey }) => equalBytes(phraseKey, key));
-  return isNoted && !isPhraseKeyOf(own.rootOrThrow(), key);
+function kindOfPhrase(own: OwnAccount, key: Uint8Array): RenewalFacts["oldPhrase"] {
+  if (isPhraseKeyOf(own.rootOrThrow(), key)) return "present";
+  return own.notes.formerPhrases.some(({ phraseKey }) => equalBytes(phraseKey, key)) ? "former" : "unknown";
 }
 
-/** The old words also open those of earlier accounts, so these end too. The move has sealed them for the new phrase. */
+/**
+ * Returns the old phrase, and the phrases of the person's still earlier accounts, which should end too. If the user has
+ * given the old words, the move has noted all of them in the new account, encrypted for the new phrase.
+ */
 function oldPhrasesOf(own: OwnAccount, old: OldPhrase): OldPhrase[] {
   const { unsaved } = own.phrase;
   if (old.words === undefined || unsaved === undefined) return [old];
@@ -105,7 +123,10 @@ function oldPhrasesOf(own: OwnAccount, old: OldPhrase): OldPhrase[] {
   return [old, ...earlier.map((words) => ({ words, phraseKey: keysOfPhrase(words).publicKey }))];
 }
 
-/** Covers all roots of this node, also those that the account does not list. A failure in one does not stop the others. */
+/**
+ * Ends the phrases in each team in which they still have a role, even one that the account does not list. A failure in
+ * one does not stop the others.
+ */
 async function endInTeams(own: OwnAccount, phrases: readonly OldPhrase[]): Promise<Reason[]> {
   const warnings: Reason[] = [];
   for (const root of own.otherRoots())
@@ -114,25 +135,30 @@ async function endInTeams(own: OwnAccount, phrases: readonly OldPhrase[]): Promi
       const lines = await endIn(own, root, old).catch((error: unknown) => [
         reason`the old phrase still works: ${reasonOf(error)}`,
       ]);
-      // For a listed team, `phraseAddedLate` says that a lost phrase still works.
+      // If a lost phrase still works in a team of the account, `phraseAddedLate` warns of that already.
       const isSaid = old.words === undefined && own.hasTeam(root);
       if (!isSaid) warnings.push(...lines.map((line) => reason`${name}: ${line}`));
     }
   return warnings;
 }
 
-/** Returns what is left to do. */
+/** Ends one phrase in one root, and returns what is left for the user to do. */
 async function endIn(own: OwnAccount, root: Store, { phraseKey, words }: OldPhrase): Promise<Reason[]> {
   const { people, clock, random } = own.ports;
+  // This throws if the store takes no change of this person's own keys now.
   root.gate.assert("device-write");
-  // The person must not be left without any phrase.
+  // The person must not be left without any phrase, so `cover` first adds the new one if it is missing.
+  // `newcomer.phraseKey` is the public key of the phrase that this node now uses.
   const hasNewPhrase = isCovered(root, people.newcomer.phraseKey!) || (await people.cover(root));
   if (!hasNewPhrase) return ["the old phrase still works, because the store takes no new one yet"];
   const keys = recoveryKeysFor(root, phraseKey).filter((key) => root.roster.can(key, "read"));
   return await retireKeys(root, keys, { actor: actorOf(root, words, clock), random });
 }
 
-/** The former account stays on its keepers and on the devices that have not moved, with the private tables. */
+/**
+ * Ends the old phrase in the former account too. That account stays on its keepers and on the devices that have not
+ * moved, so the phrase would still open its private tables.
+ */
 async function endInFormerAccount(own: OwnAccount, words: string, signal: AbortSignal): Promise<Reason[]> {
   const { catalog, custody, holdings, membership } = own.ports;
   const phraseKey = keysOfPhrase(words).publicKey;
@@ -143,7 +169,8 @@ async function endInFormerAccount(own: OwnAccount, words: string, signal: AbortS
     const outcome = await enterFormerAccount(own, phraseKey, { phrases: [words], signal });
     if (outcome.kind !== "entered") return outcome.kind === "gone" ? [] : [stillOpens];
     const { root } = outcome;
-    // The phrase has signed the genesis, and the advice to copy the store does not fit an account.
+    // The result is dropped. It would advise copying the store, because the phrase has created it, and that advice does
+    // not fit an account.
     if (isCovered(root, phraseKey)) await endIn(own, root, { phraseKey, words });
     const isHeard = await custody.catchUp(root, signal);
     const isAlone = membership.peersOf(root).length === 0;

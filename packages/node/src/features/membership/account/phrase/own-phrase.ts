@@ -3,6 +3,9 @@
  *
  * A phrase that this device has *drawn* at random is *unsaved*: it stays in the settings until the user has typed it
  * back. After that, the device has only the phrase's public key, and its *evidence* of how the user has the words.
+ *
+ * A passkey can hold the phrase too. It is *synced* if a password manager backs it up, and otherwise *bound* to one
+ * device, and lost with it.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, type Hash, type Reason } from "@lattice/model";
@@ -40,7 +43,7 @@ interface AccountCopy {
 export class OwnPhrase {
   readonly #account: AccountCopy;
   readonly #inventory: Inventory;
-  /** The roots whose phrase has last come from a passkey without a backup. This is not saved. */
+  /** The accounts whose phrase has last come from a bound passkey. A restart forgets this. */
   readonly #readWithBoundPasskey = new WeakSet<Store>();
 
   constructor(account: AccountCopy, inventory: Inventory) {
@@ -53,13 +56,16 @@ export class OwnPhrase {
     return unsavedPhraseIn(this.#inventory);
   }
 
-  /** How the user has the phrase, as far as this device knows. Undefined without a root. */
+  /** How the user has the phrase, as far as this device knows. Undefined without an account. */
   get evidence(): PhraseEvidence | undefined {
     const { root } = this.#account;
     return root && phraseEvidence(this.#inventory, root);
   }
 
-  /** Whether the phrase that a call is given may have come from a passkey without a backup. It then proves nothing. */
+  /**
+   * Whether the phrase that a call is given may have come from a bound passkey. It then does not prove that the user
+   * will have the phrase after the loss of their devices.
+   */
   get mayBeFromBoundPasskey(): boolean {
     const { root } = this.#account;
     if (root === undefined) return false;
@@ -82,10 +88,7 @@ export class OwnPhrase {
     throw wrongPhrase(isFormer ? FORMER_PHRASE : mayBeNewer(OTHER_PHRASE, FOLLOW_PHRASE));
   }
 
-  /**
-   * Deletes the phrase from this device, because the user has shown that they have it. Throws unless it is the
-   * account's.
-   */
+  /** Deletes the phrase from this device, because the user has typed it. Throws unless it is the account's. */
   async confirm(phrase: string): Promise<void> {
     this.assert(phrase);
     const root = this.#account.rootOrThrow();
@@ -94,7 +97,7 @@ export class OwnPhrase {
     await this.deleteUnsaved();
   }
 
-  /** Like `confirm`, for a phrase that another call was given. One from a passkey confirms nothing. */
+  /** Like `confirm`, for a phrase that another call was given. It does nothing if the phrase may be from a passkey. */
   async confirmIfTyped(phrase: string): Promise<void> {
     this.assert(phrase);
     const mayBeUntyped = mayBeFromPasskey(this.#inventory, this.#account.rootOrThrow().genesisHash);
@@ -102,8 +105,8 @@ export class OwnPhrase {
   }
 
   /**
-   * Remembers that a passkey has given the phrase of an account. One without a backup is evidence only at a sign-in,
-   * because it says nothing against the evidence that a device of the account has already.
+   * Remembers that a passkey has given the phrase of an account. A bound passkey is saved as evidence only at a
+   * sign-in. A device that has the account has evidence already, and using a bound passkey does not disprove that.
    */
   async notePasskey(genesisHash: Hash, isSynced: boolean): Promise<void> {
     const { root } = this.#account;
@@ -118,7 +121,7 @@ export class OwnPhrase {
     if (this.unsaved !== undefined) await setUnsavedPhrase(this.#inventory, undefined);
   }
 
-  /** Remembers that the user has gone on without the phrase. One that is still on this device is not lost. */
+  /** Remembers that the user has gone on without the phrase. A phrase that is still on this device is not lost. */
   async noteLost(): Promise<void> {
     const { root } = this.#account;
     if (root === undefined || this.unsaved !== undefined) return;

@@ -3,7 +3,10 @@ import type * as steps from "./steps.ts";
 
 const load = retryableImport(() => import("./steps.ts"));
 
-/** `#rare-account-steps` in browsers. A call loads the steps before it changes anything, so it can be repeated. */
+/**
+ * Loads the rarely used steps of an account in a browser, where package.json maps `#rare-account-steps` to this file.
+ * Callers load the steps before they change anything, so a call that fails here can be repeated.
+ */
 export function loadRareSteps(): Promise<typeof steps> {
   return load().catch((cause: unknown) => {
     const text =

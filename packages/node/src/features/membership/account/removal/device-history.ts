@@ -1,47 +1,35 @@
 /**
- * Reads from the log of an account or a team what has happened to a device: whether it belongs to this node's person,
- * whether and as of when it was removed, and which devices it has added.
+ * Reads from the system table of an account or a team what has happened to a device: whether it belongs to this node's
+ * person, whether and as of when it was removed, and which devices it has added. Core.
  *
  * The removal of a device saves no progress, and asks these questions to find what is left to do. The answers must hold
  * even if a thief has written to the log with a stolen device.
+ *
+ * A *grant* is an op that gives a key a role in a person. A removal can name a past time, such as that of a theft. The
+ * device's writes since then are *cut*: they stay in the log, but have no effect.
  */
-import type { Store } from "@lattice/kernel";
 import { bytesKey, equalBytes, type PubKey } from "@lattice/model";
-import { KeyKind } from "@lattice/systemstore";
+import { KeyKind, type SystemState } from "@lattice/systemstore";
+import { grantsOf } from "../../members/key-checks.ts";
 import { revocationsIn } from "../../members/revocations.ts";
-import { spareFounding } from "../../people/spare-founding.ts";
+import type { RootView } from "../../people/root-view.ts";
 
-/**
- * Whether a key has a grant that counts, even one that has ended. Without any, none of its writes count. The system
- * table calls grants `terms`.
- */
-export function hasAnyGrant({ system }: Store, key: PubKey): boolean {
-  return (system.standingOf(key)?.terms.length ?? 0) > 0;
+export interface AccountView {
+  readonly system: SystemState;
+  /** The key of the account's recovery phrase, which has signed the account's first write. */
+  readonly founder: PubKey;
 }
 
 /**
- * Whether a key has had a grant in this node's person. All grants count, because a thief can make its key show in
- * another person.
+ * Whether a key has had a grant in this node's person. All grants count, because a thief can have a stolen key admitted
+ * to another person too.
  */
-export function hasBelongedToOwnPerson({ system, author }: Store, key: PubKey): boolean {
-  const ownPerson = system.personOf(author);
-  // A grant that names no person makes the key a person of its own.
-  return system.standingOf(key)?.terms.some(({ person = key }) => equalBytes(person, ownPerson)) === true;
-}
-
-/**
- * Whether an earlier removal already cuts the device's writes from `sinceMs` on. Always true if no time is asked for.
- */
-export function isCutSince(root: Store, device: PubKey, sinceMs: number | undefined): boolean {
-  // A cut spares the writes that have created the root, so its time may be later than the one that was asked for.
-  const wantedMs = spareFounding(root, [device], sinceMs);
-  if (wantedMs === undefined) return true;
-  const cutMs = earliestCutMs(root, device);
-  return cutMs !== undefined && cutMs <= wantedMs;
+export function hasBelongedToOwnPerson({ system, author }: RootView, key: PubKey): boolean {
+  return grantsOf(system, key).some(({ person = key }) => equalBytes(person, system.personOf(author)));
 }
 
 /** The earliest time that a removal of the device has named. Undefined if none has named a time. */
-export function earliestCutMs({ system }: Store, device: PubKey): number | undefined {
+export function earliestCutMs(system: SystemState, device: PubKey): number | undefined {
   const times = [...revocationsIn(system).values()].flatMap(({ id, member }) => {
     const op = equalBytes(member, device) ? system.op(id)?.op?.op : undefined;
     // A time of 0 means that the removal has named none, and keeps all writes that its author has seen.
@@ -52,16 +40,16 @@ export function earliestCutMs({ system }: Store, device: PubKey): number | undef
 }
 
 /**
- * The devices that one has added, directly or through others, except `kept` and what those have added. Admissions
- * beyond a cut count too, because an honest device may have admitted such a device to a team before the cut arrived.
+ * The devices that `device` has added, directly or through others, except `kept` and what those have added. Cut
+ * admissions count too: an honest device may have admitted such a device to a team before it heard of the cut.
  */
 export function devicesAddedBy(
-  { system, history }: Store,
+  { system, founder }: AccountView,
   device: PubKey,
   kept: readonly PubKey[],
 ): PubKey[] {
-  // The account's own recovery key has written the genesis. No device has added it, whatever a thief's op claims.
-  const keptIds = new Set([...kept, history.genesis.intention.author].map(bytesKey));
+  // No device has added the founder, whatever a thief's op claims.
+  const keptIds = new Set([...kept, founder].map(bytesKey));
   const descendants = new Map([[bytesKey(device), device]]);
   // An invite or a recovery key is between the device that has made it and the one that has used it. So the search
   // follows those keys, but leaves them out of the result.

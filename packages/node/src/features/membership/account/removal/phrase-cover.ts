@@ -1,9 +1,9 @@
 /**
  * Keeps the account's phrase in a team while a device is removed there.
  *
- * A phrase *covers* a team while it has a recovery key there. If the removed device has added that key, the key goes
- * with it. It cannot be spared, because a thief can add a key that seems to be the phrase's, and keep its secret. So this
- * node adds a fresh key for the same phrase.
+ * A recovery phrase *covers* a team while it has a *recovery key* there: a member key whose secret the phrase opens. If
+ * the removed device has added that key, the key goes with it. The key must go, because a thief can add one that seems
+ * to be the phrase's, and keep its secret. So this node adds a fresh key for the same phrase.
  */
 import type { Store } from "@lattice/kernel";
 import type { PubKey, Reason } from "@lattice/model";
@@ -17,7 +17,7 @@ import { removedPhraseIn } from "./removed-phrases.ts";
 export class PhraseCover {
   readonly #own: OwnAccount;
   readonly #root: Store;
-  /** Undefined if the phrase did not cover the team before the removal. */
+  /** The phrase's public key. Undefined if the phrase did not cover the team before the removal. */
   readonly #phraseKey: Uint8Array | undefined;
   readonly #recoveryKeys: readonly PubKey[];
 
@@ -31,13 +31,17 @@ export class PhraseCover {
     this.#recoveryKeys = wasCovered ? recoveryKeysFor(root, phraseKey) : [];
   }
 
-  /** Whether this removal takes the phrase along. Another device may have removed it on purpose instead. */
+  /**
+   * Whether this removal takes the phrase along, as its warnings show. That the phrase is gone would not prove it,
+   * because another device may have removed it on purpose.
+   */
   isTakenBy({ warnings = [] }: RoleOutcome): boolean {
     return warnings.some((warning) => this.#isAboutPhrase(warning));
   }
 
   /** Drops the warning that the phrase goes, if it will be added again. */
   withoutWarning(outcome: RoleOutcome): RoleOutcome {
+    // A team that still has the format of an earlier release takes no new recovery key, so the warning is true there.
     if (!isMigrated(this.#root)) return outcome;
     return { ...outcome, warnings: outcome.warnings?.filter((each) => !this.#isAboutPhrase(each)) ?? [] };
   }

@@ -1,6 +1,7 @@
 /**
  * The types of a device's removal from an account and all its teams: the request, the plan that follows from it, and
- * the result. A removal is a revocation in each root, so it *cuts* the device's later writes.
+ * the result. A removal is a revocation in the account and in each team. It *cuts* the device's later writes: they have
+ * no effect.
  */
 import type { Store } from "@lattice/kernel";
 import type { PubKey, Reason } from "@lattice/model";
@@ -22,14 +23,21 @@ export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evi
   readonly keep?: readonly PubKey[] | undefined;
   /** The account's recovery phrase, which is needed to remove a device that is older than this one. */
   readonly phrase?: string | undefined;
-  /** A phrase that was lost and is found again. It signs in the teams in which nothing else outranks the device. */
+  /** A phrase that was lost and is found again. It signs in the teams in which no other key may remove the device. */
   readonly earlierPhrase?: string | undefined;
-  /** Goes ahead without the account's phrase, even if a newer phrase goes with the device. `force` does not. */
+  /**
+   * Goes ahead without the account's phrase, even if the device has added a phrase that the account does not know. That
+   * phrase goes with the device, and may be the user's own. `force` does not allow that.
+   */
   readonly withoutPhrase?: boolean | undefined;
-  /** Goes ahead even if only that device may hold something, or if other people lose their role. */
+  /** Goes ahead even if writes or files may exist only on the removed device, or if other people lose their role. */
   readonly force?: boolean | undefined;
   /** Only reports what the removal would do. */
   readonly isDryRun?: boolean | undefined;
+  /**
+   * Makes a dry run stricter: each team fetches what only the device holds, and fails if it would refuse the removal.
+   */
+  readonly isRehearsal?: boolean | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -40,7 +48,7 @@ export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evi
 export interface RemovalPlan extends RemovalRequest {
   /** The devices that go: `device`, and then those that it has added. */
   readonly devices: readonly PubKey[];
-  /** Those that the account has had until now. */
+  /** The devices that this removal has revoked in the account. It leaves out those that an earlier one has. */
   readonly revoked: readonly PubKey[];
   /** Returns the name that a device had before the removal. The cut may undo the op that has named it. */
   readonly nameOf: (device: PubKey) => string;

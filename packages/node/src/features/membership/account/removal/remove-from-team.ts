@@ -1,17 +1,19 @@
 /**
- * Repeats in one team the removal of a device that its account has decided (accounts.md).
+ * Repeats in one team the removal of a device that its account has decided (accounts.md). Driver.
  *
- * The device may be stolen, so the plan also names the devices that it has added, and may cut its writes since the
- * theft. What the team's log shows as done is skipped, so the removal can be repeated.
+ * The device may be stolen, so the plan also names the devices that it has added, and may *cut* its writes since the
+ * theft, which takes away their effect. What the team's log shows as done is skipped, so the removal can be repeated.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, assert, bytesKey, equalBytes, reason, type PubKey } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
+import { includesBytes } from "../../members/key-checks.ts";
+import { spareFounding } from "../../people/spare-founding.ts";
 import type { OwnAccount } from "../own-account.ts";
-import { hasAnyGrant, hasBelongedToOwnPerson, isCutSince } from "./device-history.ts";
-import { wasRemoved } from "./unwanted-keys.ts";
+import { hasBelongedToOwnPerson } from "./device-history.ts";
 import { PhraseCover } from "./phrase-cover.ts";
 import type { RemovalPlan, TeamRemoval } from "./removal-plan.ts";
+import { isDueInTeam } from "./removal-rules.ts";
 import { revokeDevice } from "./revoke-device.ts";
 
 /** Returns one result for each device that needed a revocation of its own. */
@@ -22,17 +24,16 @@ export async function removeFromTeam(
 ): Promise<TeamRemoval[]> {
   assert(plan.devices[0] === plan.device, "a device is removed before those that it has added");
   if (!mayActIn(own, root)) return [];
-  // `tell` syncs with the team's keepers, and says whether it has reached all of them.
+  // `tell` syncs with the team's *keepers*, the servers that store it, and says whether it has reached all of them.
   const isSynced = await own.encryption.keepers.tell(root);
   if (!isSynced) assertKnowsDevice(own, root, plan.device);
 
+  // The recovery phrase loses its key in the team if the device has added that key. `cover` then adds a fresh one.
   const cover = new PhraseCover(own, root);
   const removals: TeamRemoval[] = [];
   for (const device of plan.devices) {
     // A dry run changes no log, so only the earlier results show which devices have gone along with another.
-    const hasGoneAlong = removals.some(({ outcome }) =>
-      outcome.devices.some((key) => equalBytes(key, device)),
-    );
+    const hasGoneAlong = removals.some(({ outcome }) => includesBytes(outcome.devices, device));
     if (hasGoneAlong || !isRevocationDue(own, root, { device, plan })) continue;
     removals.push(await removeOne(own, root, { device, plan, cover }));
   }
@@ -46,9 +47,9 @@ export async function removeFromTeam(
 }
 
 /**
- * A copy that has never admitted this node comes from an unfinished join. A device that is out of a team can still act
- * there with the phrase, as after a thief has removed it. If the team has no phrase of the person either, the person
- * has left.
+ * Whether this node can remove a device in the team. It cannot if the copy has never admitted it, as after an
+ * unfinished join. If it is out of the team, as after a thief has removed it, it can still act with the phrase. But if
+ * the team has no phrase of the person either, the person has left.
  */
 function mayActIn({ ports }: OwnAccount, root: Store): boolean {
   const { system, author } = root;
@@ -73,16 +74,10 @@ interface Target {
 }
 
 function isRevocationDue(own: OwnAccount, root: Store, { device, plan }: Target): boolean {
-  // A thief can write a teammate's key into the account, so the team itself must show that the key has been in this
-  // person. For the device that the user has named, it is enough that the account shows that. A thief has that device's
-  // key, and can put it into another person in the team.
-  const isOwn =
-    hasBelongedToOwnPerson(root, device) ||
-    (device === plan.device && hasBelongedToOwnPerson(own.rootOrThrow(), device));
-  // A key without a grant that counts has nothing to revoke.
-  if (!isOwn || !hasAnyGrant(root, device)) return false;
-  // A device that has only signed out still needs its removal, which cuts its later writes.
-  return !wasRemoved(root, device) || !isCutSince(root, device, plan.sinceMs);
+  // The user has named this device, and the account shows it as theirs. The team then need not show that too.
+  const isVouchedFor = device === plan.device && hasBelongedToOwnPerson(own.rootOrThrow(), device);
+  // `spareFounding` moves the time later if the cut would undo the creation of the team.
+  return isDueInTeam(root, { device, sinceMs: spareFounding(root, [device], plan.sinceMs), isVouchedFor });
 }
 
 async function removeOne(
@@ -101,16 +96,16 @@ async function removeOne(
 }
 
 /**
- * Undoes the checkpoints that the removal has cut, with which a thief may have erased data. While a thief's destruction
- * of the team counts, no child store is fetched. So those checkpoints may show only now, and the children are fetched
- * first.
+ * Undoes the checkpoints that the removal has cut. A *checkpoint* replaces a store's old writes with a snapshot, so a
+ * thief can erase data with one. The child stores are fetched first: if the thief has also destroyed the team, this
+ * node could not fetch them until now.
  */
 async function undoCheckpoints({ ports }: OwnAccount, root: Store, signal: AbortSignal): Promise<void> {
   // Only an admin may go back to an earlier checkpoint.
   if (!root.roster.can(root.author, "admin")) return;
   await ports.adoption.adoptChildren(root);
   await ports.custody.catchUp(root, signal);
-  // Only a store with a window is pruned, and so has checkpoints. `undo` does nothing if none of them is cut.
+  // Only a store that keeps its history for a limited time has checkpoints. `undo` does nothing if none of them is cut.
   const prunedChildren = ports.catalog.below(root).filter(({ history }) => history.windowMs !== undefined);
   for (const child of prunedChildren) await ports.pruning.undo(child, signal);
 }

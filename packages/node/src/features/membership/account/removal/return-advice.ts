@@ -1,8 +1,8 @@
 /**
- * Says how a device that was removed from its account gets back in.
+ * Tells the user how a device that was removed from its account gets back in.
  *
- * Only an admin can lift a removal. A phrase has the role of its person, so it brings the same key back into the account
- * and into the teams that they manage, but into no other. A new key has no removal to lift.
+ * Only an admin can lift a removal. The recovery phrase has the role of its person, so it brings the same device key back
+ * only if that person is an admin in all its teams. Otherwise the device must start empty, with a new key.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, reason, type PubKey, type Reason } from "@lattice/model";
@@ -15,6 +15,7 @@ export function returnAdvice(stores: readonly Store[], device: PubKey): Reason {
     : reason`${recover}`;
 }
 
+/** Whether the store is a root in which the device's person has a phrase that is not an admin. */
 function needsAdmin({ parent, system, roster }: Store, device: PubKey): boolean {
   const recoveryKey = parent === undefined ? system.recoveryKeyOf(device) : undefined;
   return recoveryKey !== undefined && !roster.can(recoveryKey, "admin");

@@ -1,11 +1,6 @@
-/**
- * Revokes a device of this node's person in one root, which is the account or one of its teams.
- *
- * A key can revoke only the younger keys of its person, and the order differs from root to root. So each root decides
- * by itself whether this device signs, or the recovery key of the phrase.
- */
+/** Revokes a device of this node's person in one root, which is the account or one of its teams. Driver. */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, type PubKey } from "@lattice/model";
+import type { PubKey } from "@lattice/model";
 import { includesBytes } from "../../members/key-checks.ts";
 import { RoleChanges } from "../../members/role-changes.ts";
 import type { RoleOutcome } from "../../members/role-steps.ts";
@@ -17,8 +12,12 @@ import type { OwnAccount } from "../own-account.ts";
 import { needsPhrase } from "../phrase-errors.ts";
 import { strangersIn } from "./unwanted-keys.ts";
 import type { RemovalRequest } from "./removal-plan.ts";
+import { signerIn } from "./removal-rules.ts";
 
-/** With `sinceMs`, the devices that the revoked one has added go with it, except those in `request.keep`. */
+/**
+ * `sinceMs` is the time of a theft. The device's writes since then are *cut*: they lose their effect. The devices that
+ * it has added then go with it, except those in `request.keep`.
+ */
 export async function revokeDevice(
   own: OwnAccount,
   root: Store,
@@ -28,7 +27,8 @@ export async function revokeDevice(
   const phrase = phraseToSignWith(own, root, request);
 
   // `keepsAdmitted` and `evictsAdmitted` say what happens to the people whose admission the cut undoes. In a team, the
-  // user chooses. An account has only one person, so strangers are never kept there, and go without a question.
+  // user chooses. An account has only one person, so *strangers*, the other people that a thief has admitted to it, go
+  // without a question.
   const isAccount = root === own.root;
   // `evictsAdmitted` also silences the warnings about the cut. So it is set only if there are strangers, and not for a
   // dry run, which should show the warnings.
@@ -39,9 +39,14 @@ export async function revokeDevice(
     device: { keep },
     sinceMs,
     phrase,
-    // The account has checked a given phrase, which counts even in a root in which it does not sign.
+    // `withoutPhrase` allows the removal of a newer phrase that the device has added. A user who has given the
+    // account's phrase does not depend on that one. This also holds in a root in which the given phrase does not sign.
     withoutPhrase: request.withoutPhrase === true || request.phrase !== undefined,
     isDryRun,
+    // A *rehearsal* is a dry run that fails if the real removal would. The account needs none, because it comes first,
+    // and so refuses before any change. A team that has removed this device cannot be judged until the device is back
+    // in.
+    isRehearsal: request.isRehearsal === true && !isAccount && own.isActive(root),
     force,
     signal,
     keepsAdmitted: !isAccount && request.keepsAdmitted,
@@ -62,23 +67,14 @@ export function onlyEarlierPhraseRemoves(
 }
 
 /**
- * Undefined if this device signs by itself. Throws if only the phrase can remove the device, and the user has not given
- * it.
+ * Undefined if this device signs by itself. A key can remove only younger keys of its person, so an older device needs
+ * the phrase. Throws if the user has not given it then.
  */
-function phraseToSignWith(
-  own: OwnAccount,
-  root: Store,
-  { device, phrase, earlierPhrase }: RemovalRequest,
-): string | undefined {
+function phraseToSignWith(own: OwnAccount, root: Store, request: RemovalRequest): string | undefined {
+  const { device, phrase, earlierPhrase } = request;
   if (earlierPhrase !== undefined && onlyEarlierPhraseRemoves(own, root, { device, phrase: earlierPhrase }))
     return earlierPhrase;
-  const { roster, author } = root;
-  const mayPhraseRevoke = usableRecoveryKeys(own.notes, root).some((key) => roster.mayRevoke(key, device));
-  // The phrase would not help here. If this device does not outrank the other one either, `RoleChanges` refuses.
-  if (!mayPhraseRevoke) return undefined;
-  // A given phrase signs even if this device could. That also works if a thief has removed this device.
-  if (phrase !== undefined) return phrase;
-  // A device cannot remove itself. `RoleChanges` says so, which is more useful than asking for the phrase.
-  if (equalBytes(device, author) || roster.mayRevoke(author, device)) return undefined;
-  throw needsPhrase(`${own.nameOf(device)} is older than this device`);
+  const signer = signerIn(root, request, usableRecoveryKeys(own.notes, root));
+  if (signer === "missing-phrase") throw needsPhrase(`${own.nameOf(device)} is older than this device`);
+  return signer === "phrase" ? phrase : undefined;
 }

@@ -1,6 +1,8 @@
 /**
- * Warns of what the removal of a device cannot reach: the person's former accounts (accounts.md). The device stays a
- * member of those that it was in. So it syncs the private rows of the devices that have not moved, until they do.
+ * Warns that the removal of a device does not reach the person's former accounts (accounts.md).
+ *
+ * A person who has lost their phrase *moves* each device to a new account. A removed device stays a member of the old
+ * one, so it can still read the private rows of the devices that have not moved yet.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, coded, reason, type PubKey, type Reason } from "@lattice/model";
@@ -16,7 +18,8 @@ import type { RemovalPlan } from "./removal-plan.ts";
 export function unmovedDeviceWarnings(own: OwnAccount, plan: RemovalPlan): Reason[] {
   if (own.notes.formerPhrases.length === 0) return [];
   const teams = own.otherRoots();
-  // A move by release 0.5 has noted no link, and a former account may have gained devices since. The teams show those.
+  // The account's links to former accounts name their devices. But a move by release 0.5 has noted no link, and a
+  // former account may have gained devices since. So the person's devices in the teams count too.
   const ofTeams = teams.flatMap(({ system, author }) => system.devicesOf(author));
   const known = new Map([...ofTeams, ...devicesInFormerAccounts(own)].map((key) => [bytesKey(key), key]));
 

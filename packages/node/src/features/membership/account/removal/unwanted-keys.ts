@@ -1,16 +1,14 @@
-/** Finds the keys that an account has removed, and those that it has never wanted. */
+/** Finds the keys that do not belong in an account: those that were removed, and those of other people. */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, type PubKey } from "@lattice/model";
 
 /**
- * Whether another key has taken this one out of the root. A device that has signed out has only stepped down by itself.
- * A key whose admission is cut counts as removed.
+ * Whether another key has taken this one out of the root. A device that has signed out does not count, because it has
+ * given up its role by itself. A key does count if its admission has lost its effect with the removal of its admitter.
  */
-export function wasRemoved({ system }: Store, key: PubKey): boolean {
+export function wasRemoved({ system }: Pick<Store, "system">, key: PubKey): boolean {
   if (system.admissionOf(key) === undefined || system.isMember(key)) return false;
-  // An admitted key always has a last change, so the check for undefined is only defensive.
-  const changedBy = system.lastChangeOf(key)?.by;
-  return changedBy === undefined || !equalBytes(changedBy, key);
+  return !equalBytes(system.lastChangeOf(key)!.by, key);
 }
 
 /**

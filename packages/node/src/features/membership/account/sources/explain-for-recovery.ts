@@ -1,12 +1,18 @@
 import { advice, coded, codeIn, LatticeError, reason, reasonOf } from "@lattice/model";
 
-/** A join words its errors for a user with an invite or a link. This rethrows them for one who has named a keeper. */
+/**
+ * Rethrows the error of a join in words that fit a recovery. Core.
+ *
+ * A recovery joins the account's store with the phrase, at a device or a *keeper* (a server with encrypted copies). A
+ * join words its errors for a user with an invite. `isPhraseRight` says that this node knows the phrase to be its
+ * user's.
+ */
 export function explainForRecovery(cause: unknown, { isPhraseRight = false } = {}): never {
   const problem = codeIn(reasonOf(cause))?.code;
   if (problem === "nobody-reachable")
     throw new LatticeError("unavailable", coded("keeper-unreachable", {}, reasonOf(cause)), { cause });
-  // A keeper that was restored from a backup may have lost the account. Its own words stay, so that the user does not
-  // doubt a good phrase.
+  // A keeper that was restored from a backup may have lost the account. The keeper's own message stays, so that the
+  // user does not doubt a good phrase.
   if (problem === "keeper-restored") throw new LatticeError("not-found", reasonOf(cause), { cause });
   // A peer answers `invite-invalid` if it lacks the store, or if the store does not have the phrase.
   if (LatticeError.from(cause).code !== "invite-invalid") throw cause;

@@ -1,14 +1,16 @@
 /**
- * Says which keepers and other devices could bring an account or a team back after the loss of this device.
+ * Says which keepers and other devices could bring an account or a team back after the loss of this device. A *keeper*
+ * is a server that stores encrypted copies. A *root* is the top store of a team or an account.
  *
- * The feature `custody` judges each such *holder* by its receipts, and gives it a *standing*. An account is stricter: a
- * holder that has been silent for `HOLDER_SILENT_DAYS` may be gone, and no longer counts, whatever it has confirmed.
+ * Such a *holder* confirms what it has with signed *receipts*, which the feature `custody` sums up as a `CopyStatus`.
+ * An account is stricter than that: a holder no longer counts once it is *silent*, without a sign for
+ * `HOLDER_SILENT_DAYS`.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, bytesKey, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
 import { DAY_MS } from "@lattice/model/internal/time-units";
 import { HOLDER_SILENT_DAYS } from "../../../../limits.ts";
-import { hasAllWrites, type Standing } from "../../../copies/custody/standing.ts";
+import { hasAllWrites, type CopyStatus } from "../../../copies/custody/copy-status.ts";
 import { includesBytes } from "../../members/key-checks.ts";
 import type { OwnAccount } from "../own-account.ts";
 
@@ -18,7 +20,7 @@ export async function isOnKeeper(
   root: Store,
   isEligible = (_keeper: PubKey): boolean => true,
 ): Promise<boolean> {
-  // A recovery fails at a keeper that is too old, whatever it holds.
+  // A recovery fails at a keeper whose software is too old, whatever it holds.
   const isUsable = (keeper: PubKey): boolean => own.encryption.keepers.outdated(root, keeper).length === 0;
   const among = own.ports.membership.keepersOf(root).filter(isEligible).filter(isUsable);
   // A keeper always fetches all files.
@@ -33,7 +35,10 @@ export function devicesWithAll(own: OwnAccount, root: Store): Promise<PubKey[]> 
   return completeHolders(own, root, { among: otherDevices(own), fetchAllFiles });
 }
 
-/** The names of the members outside the account that have confirmed all writes and files. None of them is asked. */
+/**
+ * The names of the members outside the account that have confirmed all writes and files. They are not asked which files
+ * they have, so only what this node knows already counts.
+ */
 export async function membersWithAll(own: OwnAccount, root: Store): Promise<string[]> {
   if (!root.isOpen) return [];
   const ofAccount = [own.ports.self, ...own.devices];
@@ -52,14 +57,11 @@ export async function awaitReceipts(own: OwnAccount): Promise<void> {
   await Promise.all(unkept.map((root) => custody.refresh(root)));
 }
 
-/**
- * Whether another device of the person syncs the team. It may lack the latest writes, as any device does that is off
- * for a night.
- */
+/** Whether another device of the person syncs the team, even if it lacks the latest writes. */
 export function hasSecondDevice(own: OwnAccount, root: Store): boolean {
   const { receipts, lastSeen } = own.ports;
-  // `isAbsent` is also true of a device that refuses sessions because it has yet to fetch the team. Only one that has
-  // given a receipt has had a copy.
+  // `isAbsent` is also true of a device that refuses sessions because it has yet to fetch the team. Only a device that
+  // has given a receipt has had a copy.
   const hasDeletedCopy = (key: PubKey): boolean =>
     receipts.of(root, key) !== undefined && receipts.isAbsent(root, key);
   // A device is admitted to teams even while it is off, so being a member does not show that it syncs.
@@ -102,19 +104,20 @@ async function completeHolders(
   const { custody, repairs } = own.ports;
   if (among.length === 0) return [];
   const candidates = new Set(among.map((key) => bytesKey(key)));
-  const counts = ({ key }: Standing): boolean => candidates.has(bytesKey(key)) && !isSilent(own, root, key);
+  const counts = ({ key }: CopyStatus): boolean => candidates.has(bytesKey(key)) && !isSilent(own, root, key);
   // The root may close during any wait here. Nobody counts as its holder then.
-  const standings = async (): Promise<Standing[]> =>
-    root.isOpen ? (await custody.report(root)).standings.filter(counts) : [];
-  const isComplete = ({ verdict }: Standing): boolean => verdict === "complete";
-  const mayLackOnlyFiles = (standing: Standing): boolean => standing.isOnline && hasAllWrites(standing);
+  const copyStatuses = async (): Promise<CopyStatus[]> =>
+    root.isOpen ? (await custody.report(root)).copyStatuses.filter(counts) : [];
+  const isComplete = ({ verdict }: CopyStatus): boolean => verdict === "complete";
+  const mayLackOnlyFiles = (copyStatus: CopyStatus): boolean =>
+    copyStatus.isOnline && hasAllWrites(copyStatus);
 
-  // A store is closed while it switches to another checkpoint, and the report would then be incomplete.
+  // A store is closed while it replaces old writes with a snapshot, and the report would then be incomplete.
   await repairs.whenAllSwitched();
-  let known = await standings();
+  let known = await copyStatuses();
   // A holder confirms writes by itself, but says which files it has only when it is asked.
   if (fetchAllFiles && !known.some(isComplete) && known.some(mayLackOnlyFiles))
-    known = await custody.refresh(root).then(standings);
+    known = await custody.refresh(root).then(copyStatuses);
   return known.filter(isComplete).map(({ key }) => key);
 }
 

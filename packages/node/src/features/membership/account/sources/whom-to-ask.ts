@@ -1,131 +1,71 @@
 /**
- * Finds the keepers and devices from which a device can get its account and its teams.
+ * Finds the keepers and devices from which a device can get its account and its teams. Driver of order-sources.ts.
+ *
+ * An *account* is an encrypted store that lists one person's teams and devices. A *keeper* is a server that stores
+ * encrypted copies.
  *
  * A join asks the peers that a link names. A recovery has no link to the account, and the account's links to its teams
  * may be old. So the callers build a link from these *sources*.
  */
 import type { Store } from "@lattice/kernel";
-import {
-  advice,
-  bytesKey,
-  coded,
-  codeIn,
-  equalBytes,
-  LatticeError,
-  reason,
-  reasonOf,
-  type PubKey,
-} from "@lattice/model";
+import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf } from "@lattice/model";
 import { decodeInviteToken, decodeStoreLink, type StoreLink } from "@lattice/systemstore";
 import { findKeeper } from "../../../secrecy/keepers/ask-keeper.ts";
 import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
 import { isAccountLink, ticketOfLink } from "../../joining/account-link.ts";
 import type { OwnAccount } from "../own-account.ts";
-import { otherDevices } from "./holders.ts";
-
-/** Peers with their addresses, in the order of preference. */
-export type Sources = StoreLink["members"];
-
-interface Choice {
-  /** What the user has typed: the address or token of a keeper, or the address or link of another device. */
-  readonly keeper?: string | undefined;
-  readonly signal?: AbortSignal | undefined;
-}
+import { sourcesForMove, sourcesForTeam, type Holders, type Source, type Sources } from "./order-sources.ts";
 
 const ITS_STATUS = advice("show-its-node", "its status");
 
-/**
- * Returns the members in a team's link, and then the account's keepers and other devices. The link names only the
- * members at the time when the account listed the team, and those may all be gone.
- */
+/** The peers in a link to a team, and then the keepers and devices of the account. */
 export function sourcesOfTeam(own: OwnAccount, { members }: StoreLink): Sources {
   const { book } = own.ports.reach;
-  // This node may know a member, such as a keeper of its account, at an address that the link lacks. Addresses that
-  // have worked come first, then those of the link, and then all other known ones.
-  const listed = members.map((each) => ({
-    ...each,
-    addresses: [
-      ...new Set([...book.contact(each.peer).proven, ...each.addresses, ...book.candidates(each.peer)]),
-    ],
+  const linked = members.map((member) => ({
+    ...member,
+    proven: book.contact(member.peer).proven,
+    known: book.candidates(member.peer),
   }));
-  const isListed = (key: Uint8Array): boolean => members.some(({ peer }) => equalBytes(peer, key));
-  const keepers = own.root ? own.encryption.keepers.listOf(own.root).present.map(sourceOf) : [];
-  return [...listed, ...[...keepers, ...knownDevices(own)].filter(({ peer }) => !isListed(peer))];
+  return sourcesForTeam(linked, own.root ? holdersOf(own, own.root) : { keepers: [], devices: [] });
 }
 
-/**
- * Returns the peer that the user has named, or else those that this node's `copy` of the account knows. Throws
- * `invalid-argument` if there is neither.
- */
-export async function sourcesOfAccount(
-  own: OwnAccount,
-  copy: Store | undefined,
-  { keeper: text, signal }: Choice,
-): Promise<Sources> {
-  if (text !== undefined) {
-    const inLink = sourcesInLink(text);
-    if (inLink !== undefined) return inLink;
-    // A device is looked up by its address in the same way as a keeper. The answer does not say which of the two it is,
-    // so both are marked as a keeper.
-    const found = await findKeeper({ address: text, signal }, own.ports).catch(hintAtPort);
-    return [sourceOf(found)];
-  }
-
-  if (copy !== undefined) {
-    const keepers = own.encryption.keepers.listOf(copy).present.map(sourceOf);
-    // `knownDevices` reads this node's account. An imported copy may not be that yet, and then only its keepers are
-    // asked.
-    return copy === own.root ? [...keepers, ...knownDevices(own)] : keepers;
-  }
-
-  const said = reason`give the address of a keeper that one of your teams is on, or of another device of yours, as ${ITS_STATUS} shows it; with neither, ${advice("restore-account", "restore a backup")}`;
-  throw new LatticeError("invalid-argument", coded("keeper-needed", {}, said));
-}
-
-/**
- * The peers that may have the account of a newer phrase: the keepers of this node's teams, and its person's other
- * devices in the teams without one. A node without a team asks those of the account that it is moving out of.
- */
-export function sourcesOfNewerAccount(own: OwnAccount): Sources {
-  const all = own.otherRoots().flatMap((root) => {
-    const keepers = own.encryption.keepers.listOf(root).present.map(sourceOf);
-    return keepers.length > 0 ? keepers : knownDevices(own, otherDevicesIn(root));
-  });
+/** The peers that may have the account into which this device is moving with its teams. */
+export function sourcesOfMove(own: OwnAccount): Sources {
   const former = own.formerEntry?.store;
-  if (all.length === 0 && former !== undefined) {
-    const keepers = own.encryption.keepers.listOf(former).present.map(sourceOf);
-    return [...keepers, ...knownDevices(own, otherDevicesIn(former))];
+  const teams = own.otherRoots().map((root) => holdersOf(own, root));
+  return sourcesForMove(teams, former?.isOpen === true ? holdersOf(own, former) : undefined);
+}
+
+/** The keepers of a team or an account, and the other devices that this node's person has in it. */
+export function holdersOf(own: OwnAccount, root: Store): Holders {
+  const { reach, lastSeen, self } = own.ports;
+  // `own.devices` is right even if a thief has put this node's key into another person of the account.
+  const devices = (root === own.root ? own.devices : root.system.devicesOf(self))
+    .filter((peer) => !equalBytes(peer, self))
+    .map((peer) => ({ peer, addresses: reach.book.candidates(peer), heardMs: lastSeen.heardMs(peer) }));
+  return { keepers: own.encryption.keepers.listOf(root).present.map(sourceOf), devices };
+}
+
+/** `address` is what the user has typed: the address or token of a keeper, or the address or link of another device. */
+export async function sourcesAt(own: OwnAccount, address: string, signal?: AbortSignal): Promise<Sources> {
+  // Only the addresses in a link matter here, so a link for a new device works even if it is used or has expired.
+  if (isAccountLink(address)) {
+    const { inviter, addresses, helpers = [] } = decodeInviteToken(ticketOfLink(address));
+    // `inviter` has made the link, and `helpers` are further peers that it names.
+    return [{ peer: inviter, addresses }, ...helpers];
   }
-  return [...new Map(all.map((source) => [bytesKey(source.peer), source])).values()];
+  const link = decodeStoreLink(address);
+  if (link !== undefined) return link.members;
+  // A device answers at its address like a keeper, and does not say which of the two it is. So both count as keepers.
+  return [sourceOf(await findKeeper({ address, signal }, own.ports).catch(hintAtPort))];
 }
 
-function otherDevicesIn({ system, author }: Store): PubKey[] {
-  return system.devicesOf(author).filter((key) => !equalBytes(key, author));
+export function needsAddress(): LatticeError {
+  const text = reason`give the address of a keeper that one of your teams is on, or of another device of yours, as ${ITS_STATUS} shows it; with neither, ${advice("restore-account", "restore a backup")}`;
+  return new LatticeError("invalid-argument", coded("keeper-needed", {}, text));
 }
 
-/**
- * The devices that have a known address, by default the account's other ones. Those that were heard last come first,
- * because they are the most likely to still exist.
- */
-function knownDevices(own: OwnAccount, devices: PubKey[] = otherDevices(own)): Sources {
-  const { reach, lastSeen } = own.ports;
-  return devices
-    .toSorted((a, b) => lastSeen.heardMs(b) - lastSeen.heardMs(a))
-    .map((peer) => ({ peer, addresses: reach.book.candidates(peer) }))
-    .filter(({ addresses }) => addresses.length > 0);
-}
-
-/**
- * Reads the peers from a link to a store, or from the link with which a device adds another to its account. Undefined
- * for any other text. Only the addresses matter here, so the second kind may be used or expired.
- */
-function sourcesInLink(text: string): Sources | undefined {
-  if (!isAccountLink(text)) return decodeStoreLink(text)?.members;
-  const { inviter, addresses, helpers = [] } = decodeInviteToken(ticketOfLink(text));
-  return [{ peer: inviter, addresses }, ...helpers];
-}
-
-function sourceOf({ identity, addresses }: NamedKeeper): Sources[number] {
+function sourceOf({ identity, addresses }: NamedKeeper): Source {
   return { peer: identity, addresses, isKeeper: true };
 }
 

@@ -1,6 +1,7 @@
 /**
- * Chooses the address of a keeper that the status of an account shows. A recovery needs one beside the phrase, so users
- * copy it by hand. It should therefore be short, and work from as many places as possible.
+ * Chooses the address of a keeper that the status of an account shows. A *keeper* is a server that stores encrypted
+ * copies. A recovery needs its address beside the phrase, so users copy it by hand. It should therefore be short, and
+ * work from as many places as possible.
  */
 import { parseBrowserEndpoint, parseEndpoint, scopeOf, SCOPES } from "@lattice/net";
 import { KEEPER_PORT } from "../../../../limits.ts";
@@ -8,8 +9,8 @@ import { addressOf } from "../../../secrecy/keepers/ask-keeper.ts";
 import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
 
 /**
- * Prefers a public address to a private one, and that to one of this machine. If none has a short form, returns a token
- * with the keeper's key and all its addresses, which a recovery accepts too.
+ * Prefers public addresses, then those of a private network, and then those of this machine. If no address has a short
+ * form, returns a token with the keeper's key and all its addresses, which a recovery accepts too.
  */
 export function writtenAddress(keeper: NamedKeeper): string {
   // `SCOPES` goes from far to near.

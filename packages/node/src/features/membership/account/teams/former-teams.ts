@@ -1,5 +1,5 @@
 /**
- * Judges this device's copies of its *former* teams: those that it is leaving, has left, or was removed from.
+ * Warns of the data in this device's *former* teams: those that it is leaving, has left, or was removed from.
  *
  * Members confirm nothing for a device that is out. If it was offline when that happened, its last writes and files are
  * *stranded*: no recovery brings them back unless an admin keeps them, and only this copy or a backup is sure to have them.
@@ -26,8 +26,8 @@ export function strandedWarning(own: OwnAccount, root: Store): Reason {
 }
 
 /**
- * Names the former teams whose export the phrase would not open. It has no key in a copy that shows the person's
- * removal, nor if it is younger than that removal.
+ * Names the former teams whose backup the recovery phrase would not decrypt. The phrase has no role in a copy that
+ * shows the person's removal. A phrase that was made after the removal has never had a role there.
  */
 export function lockedExports(own: OwnAccount, stranded: readonly Store[]): Reason[] {
   const { phraseKey } = own.notes;

@@ -1,11 +1,11 @@
 /**
- * Gives the account a further team: one that this device creates, or joins with an invite. The account is created first
- * if there is none. Its other devices then get the team through `TeamJoiner`.
+ * Gives a person's account a further team: one that this device creates, or joins with an invite (accounts.md). The
+ * account is created first if there is none. It then lists the team, so that the person's other devices fetch it.
  */
 import type { Store } from "@lattice/kernel";
 import { codeIn, reasonOf, type Hash } from "@lattice/model";
 import { decodeInviteToken, decodeStoreLink } from "@lattice/systemstore";
-import { TEAM_WINDOW_MS } from "../../../../limits.ts";
+import { teamWindowMs } from "../../../../stores/children/team-window.ts";
 import type { Entry } from "../../../../stores/store-catalog.ts";
 import { checkStoreName } from "../../../../stores/store-name.ts";
 import { Turns } from "../../../../turns.ts";
@@ -17,6 +17,7 @@ import type { AccountTasks } from "../background/account-tasks.ts";
 import { dataChildName } from "../data-store.ts";
 import { prepareForNewRoot, prepareForNewTeam } from "../ensure-account.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { AccountRollback } from "./account-rollback.ts";
 import { assertNameIsFree } from "./team-names.ts";
 import { setAbsence, setEntering, setKeptInvite } from "./team-settings.ts";
 
@@ -24,9 +25,12 @@ interface NewRootFields extends Pick<NewTeam, "fill"> {
   readonly name: string;
   /** Default: the node's first store type. */
   readonly type?: string | undefined;
-  /** The team that `fill` copies. The copy may take its name, because the members are about to move on. */
+  /**
+   * `fill` writes the first data of the new team. If it copies a team, this is that team. The copy may take its name,
+   * because the members are about to move on.
+   */
   readonly original?: Store | undefined;
-  /** Set for an app, which knows its teams by their ids. */
+  /** Allows the name of another team. An app sets this, because it knows its teams by their ids. */
   readonly mayShareName?: boolean | undefined;
 }
 
@@ -35,10 +39,11 @@ export interface NewAccountRoot extends NewRootFields {
   readonly isEncrypted: boolean;
 }
 
-/** An encrypted team that has its data in a child with a window. */
+/** An encrypted team that has its data in a child. */
 export interface NewAccountTeam extends NewRootFields {
-  /** How long the team's data keeps its history. Default: 30 days. */
+  /** How long the team's data keeps its history. Default: 30 days, or all of it if the type cannot have a window. */
   readonly windowMs?: number | undefined;
+  /** The *keeper* to give the team to: a server that stores its encrypted writes. */
   readonly keeper?: KeeperChoice | undefined;
   /** The recovery phrase of a person who has one, but no account yet. */
   readonly phrase?: string | undefined;
@@ -47,6 +52,7 @@ export interface NewAccountTeam extends NewRootFields {
 export class NewTeams {
   readonly #tasks: AccountTasks;
   readonly #own: OwnAccount;
+  readonly #rollback: AccountRollback;
   /** The creations of one name take turns, so that the second one finds the team of the first. */
   readonly #turnsByName = new Turns();
   /** The work that a page's join has left to the background; see `#settleAfterJoin`. Never rejects. */
@@ -55,14 +61,17 @@ export class NewTeams {
   constructor(tasks: AccountTasks) {
     this.#tasks = tasks;
     this.#own = tasks.parts.own;
+    this.#rollback = new AccountRollback(tasks);
   }
 
-  /** Creates an encrypted team for all devices of the account. If the keeper refuses, there is no team. */
+  /** Creates an encrypted team for all devices of the account. If the keeper refuses, there is no team, and no new account. */
   async create(team: NewAccountTeam): Promise<Entry> {
     const own = this.#own;
-    const { name, keeper, phrase, fill, windowMs = TEAM_WINDOW_MS } = team;
+    const { name, keeper, phrase, fill } = team;
     // The arguments are checked first, so that a mistake creates no account. An empty name selects the default type.
-    const { type } = own.ports.stores.type(team.type ?? "");
+    const storeType = own.ports.stores.type(team.type ?? "");
+    const { type } = storeType;
+    const windowMs = teamWindowMs(storeType, team.windowMs);
     checkStoreName(name);
     if (keeper !== undefined) own.encryption.keepers.check(keeper);
 
@@ -76,8 +85,8 @@ export class NewTeams {
   }
 
   /**
-   * Like `create`, but asks nothing of the user, and waits for no other node. So the root stays unlisted if this device
-   * cannot have a working account without its user's help.
+   * Like `create`, but asks nothing of the user, and waits for no other node. So the account does not list the root if
+   * it has ended or is unreadable, or if creating it needs the user's phrase.
    */
   async createRoot(root: NewAccountRoot): Promise<Entry> {
     const own = this.#own;
@@ -99,19 +108,19 @@ export class NewTeams {
     { name, original, mayShareName }: NewRootFields,
     create: () => Promise<Entry>,
   ): Promise<Entry> {
-    if (name === "" || mayShareName === true) return create();
+    if (name === "" || mayShareName === true) return this.#rollback.attempt(create);
     return this.#turnsByName.take(name, () => {
       assertNameIsFree(this.#own, name, {
         roots: this.#own.otherRoots().filter((root) => root !== original),
       });
-      return create();
+      return this.#rollback.attempt(create);
     });
   }
 
   #foundForAccount(team: NewTeam): Promise<Entry> {
     const own = this.#own;
     // A team that is marked as *entering* is listed in the account by a background task. The mark is saved while the
-    // team is still a draft, so that no crash leaves a team that the account never lists.
+    // team is a hidden *draft*, before it is complete. So no crash leaves a team that the account never lists.
     const onDrafted = ({ genesisHash }: Store): Promise<void> =>
       setEntering(own.ports.inventory, genesisHash, true);
     return own.encryption.founder.create({ ...team, onDrafted });
@@ -131,9 +140,9 @@ export class NewTeams {
     if (isForDevice) return yield* startJoin(invite, choices, ports);
 
     await prepareForNewTeam(this.#tasks, phrase);
-    // If this device is still leaving the team, it finishes that first. The person's other keys have gone already, and
-    // they can only return together with this device. A join as a present member would seem to work, and leave them
-    // out.
+    // If this device is still leaving the team, it finishes that first. Leaving has removed the person's other keys
+    // already, and only a readmission of the whole person brings them back. A join as a present member would seem to
+    // work, but leave them out.
     const copy = this.#own.storeOf(genesisHash);
     if (copy && ports.departures.stateOf(copy)?.kind === "leaving")
       await ports.departures.leave(copy, choices);
@@ -158,9 +167,9 @@ export class NewTeams {
   }
 
   /**
-   * Giving a new account to a keeper takes many round trips, and serves nobody until the phrase is saved. A command
-   * must still wait for that, because its process may end next. A page keeps running, so it shows the team first, and
-   * `Account.confirmPhrase` waits for the keeper instead.
+   * Giving a new account to a keeper takes many round trips, and serves nobody until the user has saved the phrase. A
+   * command must still wait for that, because its process may end next. A web page keeps running, so it shows the team
+   * first, and `Account.confirmPhrase` waits for the keeper instead.
    */
   async #settleAfterJoin(team: Store | undefined): Promise<void> {
     const { ports, phrase } = this.#own;

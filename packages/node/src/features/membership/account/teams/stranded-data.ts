@@ -2,8 +2,9 @@
  * Finds the *stranded* data of a root that this device is out of, or is leaving: the writes and files that it has never
  * passed on. That happens if it was offline while its person left on another device, or while it was removed.
  *
- * Nobody confirms anything for a former member, so `CopyGuard` would call the whole copy at risk. This goes by what the
- * members have confirmed earlier. A device that had passed everything on can therefore give up its copy without `force`.
+ * Before a copy is deleted, `CopyGuard` usually asks the members to confirm that they hold all of it. They do not
+ * answer a former member, so the whole copy would seem at risk. This file goes by their earlier confirmations instead.
+ * A device that had passed everything on can therefore give up its copy without `force`.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey } from "@lattice/model";
@@ -12,7 +13,10 @@ import type { Risk } from "../../../copies/custody/risk.ts";
 import { hasNoData } from "../data-store.ts";
 import type { OwnAccount } from "../own-account.ts";
 
-/** Empty if this device has handed the root over, or if an owner has destroyed that. */
+/**
+ * Empty if an owner has destroyed the root, or if it is *handed over*: members have confirmed all that this device had
+ * when it began to leave.
+ */
 export async function strandedData(own: OwnAccount, root: Store): Promise<Risk[]> {
   const { catalog, departures, lifecycle } = own.ports;
   const entry = catalog.entryOf(root);
@@ -21,6 +25,7 @@ export async function strandedData(own: OwnAccount, root: Store): Promise<Risk[]
   const { open, closed } = familyOf(catalog, root);
   const ofWrites = open.flatMap((part) => strandedWrites(own, part));
   const ofFiles = await Promise.all(open.map((part) => strandedFiles(own, part)));
+  // A store that is not open cannot be checked, so all of it counts as at risk.
   const ofClosedStores = closed.map(({ path }): Risk => ({ path, kind: "store" }));
   return [...ofWrites, ...ofFiles.flat(), ...ofClosedStores];
 }
@@ -34,12 +39,14 @@ async function strandedFiles({ ports }: OwnAccount, { store, path }: OpenPart): 
   const files = await ports.files?.ifUsed(store);
   if (files === undefined) return [];
   await store.state?.rebuilt();
+  // The store has content, but its state is too incomplete to say of which files. So the risk names none.
   if (files.isUncounted) return [{ path, kind: "files", files: [] }];
 
-  // `copies` leaves out the person's other devices if they may have been removed too. Two of them would otherwise rely
-  // on each other.
+  // `holdings.copies` leaves out the person's other devices if they may have been removed too. Two removed devices
+  // would otherwise each rely on the other's copy.
   const counting = ports.holdings.copies(store);
   const holders = files.copies.storeHolders().filter((key) => counting.has(bytesKey(key)));
+  // These are the files whose last copy may be on this device.
   const entrusted = await files.entrusted();
   const stranded = entrusted.filter(({ file }) => files.copies.holdersOf(file, holders).length === 0);
   return stranded.length === 0 ? [] : [{ path, kind: "files", files: stranded }];

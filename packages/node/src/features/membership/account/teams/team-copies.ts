@@ -15,6 +15,11 @@ export function missingTeams(own: OwnAccount): ListedTeam[] {
   );
 }
 
+/** This node's open copies of all teams that the account has ever listed, including those that are gone. */
+export function listedCopies(own: OwnAccount): Store[] {
+  return [...own.notes.teams.values()].flatMap(({ genesisHash }) => own.storeOf(genesisHash) ?? []);
+}
+
 /**
  * This node's open copy of a team. An unfinished join can leave a copy that has never admitted this node, or that it
  * cannot decrypt, and neither counts. A copy of a team that has removed this node does count: that team has ended for
@@ -27,7 +32,8 @@ export function usableCopyOf(own: OwnAccount, { genesisHash }: ListedTeam): Stor
 }
 
 /**
- * The block `locked` names the authors whose writes this node cannot read. It names none if the node has no key at all.
+ * A store's gate has the entry `locked` while this node cannot decrypt some writes. The entry names their authors, or
+ * nobody if the node has no encryption key at all.
  */
 export function lacksAllKeys({ gate }: Store): boolean {
   return gate.find("locked")?.authors.length === 0;

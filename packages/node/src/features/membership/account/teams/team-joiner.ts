@@ -1,7 +1,8 @@
 /**
  * Brings the teams that an account lists to a device that lacks them (accounts.md). Service.
  *
- * Both ways join through the links in the account's listings:
+ * A *listing* is the account's note of a team. It has a link to some members, and to the team's *keepers*, the servers
+ * that store it. Both ways join through those links:
  *
  *   fetchAll   runs in the background. It succeeds once another device of the person has admitted this one to the team.
  *   enterAll   runs when the user has given the recovery phrase, with which this device admits itself.
@@ -57,7 +58,7 @@ export class TeamJoiner {
     return problem || this.#failures.get(bytesKey(genesisHash));
   }
 
-  /** Whether this device has left a team that the account lists again or still, and the members refuse it. */
+  /** Whether this device has left a team that is on the account's list, and the members refuse to take it back. */
   isLeftBehind({ genesisHash, isGone }: ListedTeam): boolean {
     const hasLeft = absenceFrom(this.#own.ports.inventory, genesisHash) === "left";
     return hasLeft && !isGone && this.#failures.get(bytesKey(genesisHash)) === NOT_ADMITTED;
@@ -98,7 +99,8 @@ export class TeamJoiner {
     );
 
     // This device may have missed a change of keepers that another one has listed. `follow` tries the keepers in the
-    // link if the known ones do not answer. A cut listing is not followed, because a removed device has written it.
+    // link if the known ones do not answer. The best listing comes first. It is not followed if it is *cut*: its author
+    // was removed as of an earlier time, so a thief may have written it.
     for (const root of own.teams()) {
       const best = own.listed(root)?.listings[0];
       if (best?.isCut === false && !signal.aborted) await own.encryption.keepers.follow(best.link);
@@ -108,8 +110,9 @@ export class TeamJoiner {
 
   #isFetchDue(team: ListedTeam): boolean {
     const { catalog, inventory, departures } = this.#own.ports;
-    // An *absence* says that this device has left the team, or has asked an admin to let the person back in. A team is
-    // *gone* while the account says that the person has left it. Only the device that has asked back tries such a team.
+    // An *absence* says that this device has left the team, was refused, or has asked an admin to let the person back
+    // in. A team is *gone* while the account says that the person has left it. Only the device that has asked back
+    // tries such a team.
     const absence = absenceFrom(inventory, team.genesisHash);
     if (team.isGone && absence !== "asked-back") return false;
     // A copy that the user has deleted is not fetched again.
@@ -125,7 +128,8 @@ export class TeamJoiner {
     const { catalog, connector, inventory } = this.#own.ports;
     const entry = catalog.byGenesis(genesisHash);
     if (entry === undefined) return !inventory.wasDeleted(storeIdOf(genesisHash));
-    // A copy whose first sync has broken off waits for one contact. A new join also asks the others.
+    // A copy whose first sync has broken off waits for the one peer that it came from. Without a session with that
+    // peer, it counts as never fetched, because a new join also asks the other peers.
     return awaitsFirstSync(entry) && connector.session(entry.store!, entry.row.inviter!) === undefined;
   }
 
@@ -200,12 +204,12 @@ export class TeamJoiner {
       choices.onLoss?.(loss);
     };
     const root = isIn ? copy : await this.#joinWithAnyPhrase(team, { ...choices, onLoss });
-    // Such a keeper may have lost a change of this person's role too, so it cannot confirm that role.
+    // A keeper that reports lost writes may have lost a change of this person's role too, so it cannot confirm that
+    // role.
     if (losses.length > 0) await noteLossyKeeper(own.ports.inventory, team.genesisHash);
     if (!isIn) await sync(root);
-    // The person is in the team after all, so it goes back on the list. A listing names the devices that its author
-    // will admit, and one that names none would only renew the link. So this one names this node, which needs no
-    // admission.
+    // The account says that the person has left, but they are in the team, so it goes back on the list. A listing does
+    // that only if it names a device to admit. So this one names this node, which is admitted already.
     if (team.isGone && own.writableRoot && own.isActive(root)) await listTeam(own, root, [own.ports.self]);
   }
 
@@ -216,9 +220,10 @@ export class TeamJoiner {
   }
 
   /**
-   * Tries the account's phrase, and then those of the person's earlier accounts. A stolen device can remove the phrase
-   * that it has added when it moved to this account, but not the older one. If all fail, it throws the error of the
-   * first, unless the team has recognized a former member by another.
+   * Tries the account's phrase, and then those of the person's earlier accounts. A device that has moved to this
+   * account has added the new phrase to its teams. Its thief can remove that phrase, but not an older one. If all fail,
+   * this throws the answer that the person is a former member, if any phrase got it. Otherwise it throws the first
+   * error.
    */
   async #joinWithAnyPhrase(team: ListedTeam, choices: ChoicesWithPhrase): Promise<Store> {
     const errors: unknown[] = [];
@@ -231,7 +236,8 @@ export class TeamJoiner {
     }
     const ofFormerMember = errors.find(namesFormerMember);
     const { inventory } = this.#own.ports;
-    // Only a phrase gets this answer, and the device does not keep the phrase. So it saves the answer.
+    // The team gives this answer only to a phrase, which the device does not keep. It cannot ask again, so it saves the
+    // answer.
     if (ofFormerMember !== undefined && !team.isGone && !isPersonOut(inventory, team.genesisHash))
       await setAbsence(inventory, team.genesisHash, "refused");
     throw ofFormerMember ?? errors[0];
@@ -268,7 +274,10 @@ export class TeamJoiner {
   }
 }
 
-/** Says why a team was not entered, for all calls except a recovery. Only a recovery can be forced to accept an older state. */
+/**
+ * Says why a team was not entered, for all calls except a recovery. The join's text for an outdated peer is replaced,
+ * because only a recovery can be forced to accept such a peer.
+ */
 export function whyNotEntered(error: unknown): Reason {
   const why = reasonOf(error);
   if (codeIn(why)?.code !== "member-behind") return why;

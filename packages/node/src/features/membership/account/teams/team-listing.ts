@@ -1,9 +1,13 @@
 /**
- * Writes a *listing* into an account: a note with the name of a team and a link to it, through which the person's other
- * devices and a recovery find the team (accounts.md).
+ * Writes a *listing* into an account: a note with the name of a team and a link to it (accounts.md). The person's other
+ * devices find the team through it, and so does a recovery with the phrase.
  *
- * A listing is renewed whenever the team changes its keepers or removes somebody. Its link then leads to the present
- * keepers, and lets a recovery refuse a peer that hides the removal.
+ * The link names some members, and the team's *keepers*: the servers that store its encrypted writes. It also has the
+ * hashes of the team's latest changes of members. A recovery refuses a peer whose copy lacks one of those.
+ *
+ * Say Ann removes her stolen phone from a team, and later recovers on a new laptop. The phone could offer the laptop a
+ * copy from before the removal, but the link's hashes expose that. So a listing is renewed after each removal, and
+ * after each change of keepers.
  */
 import type { Store } from "@lattice/kernel";
 import { compareBytes, equalBytes, type PubKey } from "@lattice/model";
@@ -20,8 +24,9 @@ import type { OwnAccount } from "../own-account.ts";
  */
 export async function listTeam(own: OwnAccount, root: Store, devices: readonly PubKey[]): Promise<void> {
   const { people } = own.ports;
-  // `cover` gives the phrase a recovery key in the team, which a mere renewal does not do. If the team takes no phrase,
-  // it is listed anyway, and a finding says so.
+  // `cover` gives the phrase a *recovery key* in the team, through which it can admit a new device.
+  // `newcomer.phraseKey` is the public key of the phrase that this node uses. A renewal has no `devices`, and adds no
+  // phrase. If the team refuses the phrase, it is listed anyway, and the account's status warns of that.
   if (devices.length > 0 && shouldAddPhrase(root, people.newcomer.phraseKey)) await people.cover(root);
   const listing = {
     link: linkTo(own, root),
@@ -38,8 +43,8 @@ export function renewListing(own: OwnAccount, root: Store): Promise<void> {
 }
 
 /**
- * Whether a listing that counts leads to the team's present keepers, and knows its latest removal. A listing is cut,
- * and does not count, if the account has removed its author as of an earlier time.
+ * Whether a listing that counts leads to the team's present keepers, and knows its latest removal. A listing is *cut*,
+ * and does not count, if its author was removed as of a time before it, as after a theft.
  */
 export function isListingCurrent(own: OwnAccount, root: Store): boolean {
   const latest = latestChangeOf(own, root);
@@ -48,8 +53,8 @@ export function isListingCurrent(own: OwnAccount, root: Store): boolean {
 }
 
 /**
- * A phrase that the team has had and removed may have leaked, so it is not added again. `isKnownPhrase` finds both
- * present and former ones; `isCovered` only settles the usual case first.
+ * A phrase is added only if the team has never had it, because one that was removed may have leaked. `isKnownPhrase`
+ * alone decides that. `isCovered`, which says that the phrase has a role now, only answers the usual case sooner.
  */
 function shouldAddPhrase(root: Store, phraseKey: Uint8Array | undefined): boolean {
   return phraseKey !== undefined && !isCovered(root, phraseKey) && !isKnownPhrase(root, phraseKey);
@@ -58,12 +63,13 @@ function shouldAddPhrase(root: Store, phraseKey: Uint8Array | undefined): boolea
 /** Returns a link that names all keepers of the team, and then a few members that have an address. */
 export function linkTo(own: OwnAccount, root: Store): string {
   const { members, ...link } = decodeStoreLink(own.ports.admissions.link(root))!;
-  // An ordinary link has only a few addresses for each peer, as this node knows them. The keepers get those that the
-  // team has published instead.
+  // An ordinary link has only a few addresses for each peer, as this node knows them. For keepers, this link has the
+  // addresses that the team has published instead.
   const keepers = own.encryption.keepers
     .listOf(root)
     .present.map(({ identity, addresses }) => ({ peer: identity, addresses, isKeeper: true }));
   const others = members.filter(({ isKeeper, addresses }) => isKeeper !== true && addresses.length > 0);
+  // `link` still has the team's genesis, and the hashes of its latest changes of members.
   return encodeStoreLink({ ...link, members: [...keepers, ...others.slice(0, LISTED_MEMBERS_MAX)] });
 }
 

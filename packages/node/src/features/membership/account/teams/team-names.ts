@@ -14,6 +14,7 @@ export function assertNameIsFree(
   { roots }: { roots: readonly Store[] },
 ): void {
   const { catalog, lifecycle } = own.ports;
+  // A team has *moved* if it is archived and names a successor. Its name is then free again.
   const present = roots.filter((root) => !lifecycle.hasMoved(catalog.entryOf(root)!));
   const names = [...present.map((root) => root.system.name()), ...missingTeams(own).map((team) => team.name)];
   if (name === "" || !names.includes(name)) return;

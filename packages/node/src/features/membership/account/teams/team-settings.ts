@@ -1,8 +1,12 @@
 /**
- * What one device remembers across restarts about the teams of its account: those that it is entering, those that its
- * person is out of, and the invites with which it has asked to come back. Unlike the account's notes, these settings
- * are not shared with other devices. A setting is stored as an empty text if it has no value. Each team is named by its
- * genesis hash.
+ * What one device remembers across restarts about the teams of its account:
+ *
+ *   - which it is creating or joining,
+ *   - which its person is out of, and the invites with which it has asked to come back,
+ *   - which it has recovered from a *keeper*, a server that stores teams, that had lost writes.
+ *
+ * Unlike the account's notes, these settings are not shared with other devices. A setting without a value is stored as
+ * an empty text. Each team is named by its genesis hash.
  */
 import { equalBytes, fromHex, toHex, type Hash } from "@lattice/model";
 import type { Inventory } from "../../../../stores/inventory.ts";
@@ -14,7 +18,7 @@ const ENTERING = "account-entering";
 type Absence =
   /** This device has taken the person out. */
   | "left"
-  /** The team has answered this device's recovery that the person is a former member. */
+  /** This device has tried to enter with the recovery phrase, and was told that the person is a former member. */
   | "refused"
   /** This device has asked to come back, and waits for an admin. */
   | "asked-back";
@@ -50,8 +54,8 @@ export function isPersonOut(inventory: Inventory, team: Hash): boolean {
 }
 
 /**
- * A kept invite belongs to one absence, so any change drops it. Nothing is written without a change, because a
- * background task clears the absence of each team in every run.
+ * A kept invite belongs to one absence, so any change of the absence drops the invite. Nothing is written without a
+ * change, because a background task clears the absence of each team in every run.
  */
 export async function setAbsence(
   inventory: Inventory,

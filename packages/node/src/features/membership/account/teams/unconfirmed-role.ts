@@ -1,10 +1,11 @@
 /**
  * Says whether the role that a recovery has given this device in a team may be outdated (accounts.md).
  *
- * A recovery can take a team from another device of the person, or from a backup. Neither need know that an admin has
- * since removed the person or lowered their role, because members refuse a removed device. So the role is *unconfirmed*
- * until a *witness* has synced with this device: a keeper, or a device of another person. If the recovery came from a
- * keeper that was restored from a backup, only a person is a witness.
+ * A recovery can take a team from another device of the person, or from a backup. Say Ann has removed Ben, whose laptop
+ * never hears of it. Ben recovers on a phone from that laptop, and the phone shows him as a member. So the role is
+ * *unconfirmed* until this device has synced with a peer that would know: a device of another person, or a *keeper*, a
+ * server that stores the team. If the recovery came from a keeper that was restored from a backup, only another
+ * person's device counts.
  */
 import type { Store } from "@lattice/kernel";
 import { compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
@@ -25,23 +26,29 @@ export function isRoleUnconfirmed({ ports }: OwnAccount, root: Store): boolean {
   const isEarlierPerson = (key: PubKey): boolean =>
     !isOwnPerson(root, key) && compareBytes(system.admissionOf(key) ?? admissionId, admissionId) < 0;
   const others = system.memberKeys().filter(isEarlierPerson);
-  // The role cannot have changed if nobody outranks this person.
+  // The role cannot have changed if none of them may revoke this device.
   if (!others.some((key) => roster.mayRevoke(key, author))) return false;
 
   const admission = writeOf(root, admissionId).intention;
-  const hasSynced = (witness: PubKey): boolean => {
-    if (connector.session(root, witness)?.isLive === true) return true;
-    const receipt = receipts.of(root, witness);
+  const hasSynced = (peer: PubKey): boolean => {
+    if (connector.session(root, peer)?.isLive === true) return true;
+    // A *receipt* is a peer's signed statement of what it holds. One that includes this device's admission shows a
+    // sync.
+    const receipt = receipts.of(root, peer);
     return receipt !== undefined && confirms(history.local, receipt, [admission]);
   };
   const keepers = cameFromLossyKeeper(inventory, root.genesisHash) ? [] : membership.keepersOf(root);
   return ![...keepers, ...others].some(hasSynced);
 }
 
-/** Undefined unless the phrase has admitted this device, and its person has had another one before. */
+/**
+ * The op with which the recovery phrase has admitted this device. Undefined if another kind of key has admitted it.
+ * Also undefined for the person's first device, which the phrase admits in an ordinary join.
+ */
 function recoveryAdmissionOf(root: Store): IntentionId | undefined {
   const { system, author } = root;
   const id = system.admissionOf(author);
+  // A device is a key of no special kind.
   const firstDevice = system.keysOf(author).find((key) => system.kindOf(key) === KeyKind.UNSPECIFIED);
   if (id === undefined || firstDevice === undefined || equalBytes(firstDevice, author)) return undefined;
   return system.kindOf(writeOf(root, id).intention.author) === KeyKind.RECOVERY ? id : undefined;

@@ -8,6 +8,8 @@
  *
  * Ann did not mean X, so nodes revoke such a device unasked. If a blind grant has kept a whole person in, the admin has
  * named that person. It stays, and `CutFindings` asks the admins.
+ *
+ * A *root* is the store that lists the members. A key *outranks* another if it may revoke it.
  */
 import { writeRevocation, type Store } from "@lattice/kernel";
 import { bytesKey, equalBytes, type PubKey, type Random } from "@lattice/model";
@@ -21,8 +23,8 @@ export interface BlindGrant {
   /** The grant that keeps the key in. */
   readonly term: weaver.Term;
   /**
-   * Whether the key was added to a person whose own admission counts. Otherwise the blind grant has kept a whole person
-   * in.
+   * Whether the key is one further device of a rightful member, like X: its person's own admission counts. Otherwise
+   * the blind grant has kept a whole person in.
    */
   readonly isOfDevice: boolean;
   /**
@@ -32,7 +34,10 @@ export interface BlindGrant {
   readonly untilMs: number;
 }
 
-/** The cache is keyed by the result of `revocationsIn`, which is a new object after each change of the system table. */
+/**
+ * The search reads all keys, so its result is cached. The cache is keyed by the result of `revocationsIn`, which is a
+ * new object after each change of the system table.
+ */
 const cache = new WeakMap<object, readonly BlindGrant[]>();
 
 export function blindGrants(root: Store): readonly BlindGrant[] {
@@ -55,8 +60,8 @@ export async function revokeBlindDevices(root: Store, random: Random): Promise<v
   // `check` returns a block if this node may not write unasked now. A later call tries again.
   if (due.length === 0 || root.gate.check("automatic-write")) return;
 
-  // This writes no cuts in child stores. Admins' nodes add those, as for any revocation that lists no children.
-  // `isOfDevice` says that the key goes alone, and stays out if its person is ever readmitted.
+  // `children` is empty, so admins' nodes end the device's writes in the child stores. `isOfDevice` says that the key
+  // goes alone, and stays out if its person is ever readmitted. `Role.UNSPECIFIED` leaves it no role.
   const removal = { role: Role.UNSPECIFIED, children: [], isOfDevice: true };
   await Promise.all(
     due.map(({ key: member, untilMs: sinceMs }) =>
@@ -68,17 +73,18 @@ export async function revokeBlindDevices(root: Store, random: Random): Promise<v
 function blindGrantOf(root: Store, key: PubKey): BlindGrant | undefined {
   const { system } = root;
   // `term` is the first grant that still gives the key a role. A readmission, or *return*, is meant for this very key,
-  // so it is never blind. An invite is not a member, and is closed by other rules.
+  // so it is never blind. An invite is a key too, but not a member, and other rules end it.
   const term = system.standingOf(key)!.terms.find((each) => remainingRole(each) !== Role.UNSPECIFIED);
   if (term === undefined || term.isReturn || isInvite(system, key)) return undefined;
 
-  // The grant is deliberate if the revoker has written it, if its author knew of the revocation, or if the revoker knew
-  // of the grant and let it be.
+  // `cuts` are the revocations that have cut the key's admission. The grant is deliberate if the revoker has written
+  // it, or if its author knew of the revocation. So is one that the revoker knew of, and let be.
   const cuts = admissionCuts(root, key);
   const isDeliberate = ({ id, by }: weaver.Revocation): boolean =>
     equalBytes(by, term.by) || hadSeen(root, term.id, id) || hadSeen(root, id, term.id);
   if (cuts.length === 0 || cuts.some(isDeliberate)) return undefined;
 
+  // A person is named by its first key.
   const person = system.personOf(key);
   const isOfDevice = !equalBytes(person, key) && admissionCuts(root, person).length === 0;
   // `revocationsIn` has only the revocations of devices. Any other, such as that of a recovery key, sets no limit.

@@ -4,9 +4,12 @@
  * A revocation names a *cut*: the member's last writes that count. All its other writes lose their effect, including
  * honest ones that the revoker had not seen, and the admissions and removals among them. No rule can tell those from a
  * thief's, so a person must decide. Admins hear of members that are out or in by accident, and of writes that they
- * could keep. A member that still has a role, or has one again, hears of its own writes that are cut. Most of these
- * findings end after `CUT_WARNING_MS`, which is seven days. `findings` are shown in the status of a store, and
- * `warnings` with each reply.
+ * could keep. A member that has a role hears of its own writes that are cut. Most of these messages end after seven
+ * days.
+ *
+ * `findings` are shown in the status of a store, and `warnings` with each reply. A *root* is the store that lists the
+ * members, and its children share them. A *person* is a group of keys: devices, invites, and the *recovery keys* that
+ * its recovery phrases open.
  *
  * The last argument of `advice` names the member for a command. It is a key or the start of one, because members choose
  * their own names, and several may have the same.
@@ -28,14 +31,14 @@ import { shortForm } from "@lattice/model/internal/short-form";
 import { CUT_WARNING_MS } from "../../../../limits.ts";
 import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 import type { NodeFeature } from "../../../../feature.ts";
-import type { Membership } from "../../../../stores/membership.ts";
 import { presentKeys } from "../../people/grants.ts";
+import { isMigrated } from "../../people/migration/assert-migrated.ts";
 import { removalAdvice } from "../../people/rank/seniors.ts";
-import type { RankPorts } from "../assert-may-revoke.ts";
+import type { RankPorts } from "../revocable-targets.ts";
 import { blindGrants } from "./blind-grants.ts";
-import { isAdminOf, isInvite, isSamePerson } from "../key-checks.ts";
+import { isAdminOf, isInvite } from "../key-checks.ts";
 import { missedRemovals } from "./missed-removals.ts";
-import { recentlyMissed } from "../missed-writes.ts";
+import { missedWriteFindings } from "./missed-write-findings.ts";
 import { hadSeen } from "../revocations.ts";
 import { writeOf } from "../../people/write-of.ts";
 
@@ -48,28 +51,23 @@ interface CutFindingsOptions extends RankPorts {
 interface OwnCutWrites {
   /** Changes with the store's cut writes. Undefined if it has none. */
   readonly version: string | undefined;
+  /** How many of them this node has written. */
   readonly count: number;
   /** The sequence number of the last one. */
   readonly lastSeq: number;
 }
 
 export class CutFindings implements NodeFeature {
-  readonly #account: RankPorts["account"];
-  readonly #catalog: StoreCatalog;
-  readonly #clock: Clock;
-  readonly #membership: Membership;
+  readonly #options: CutFindingsOptions;
   /** A cache, because every reply of a store asks for `warnings`. */
   readonly #cache = new WeakMap<Store, OwnCutWrites>();
 
-  constructor({ account, catalog, clock, membership }: CutFindingsOptions) {
-    this.#account = account;
-    this.#catalog = catalog;
-    this.#clock = clock;
-    this.#membership = membership;
+  constructor(options: CutFindingsOptions) {
+    this.#options = options;
   }
 
   findings(store: Store): Reason[] {
-    const missed = this.#missedWritesOf(store);
+    const missed = missedWriteFindings(store, this.#options, "keep-writes");
     // Only a root has members, and its lines about this node's cut writes cover its children too.
     if (store.parent !== undefined) return missed;
     return [
@@ -87,8 +85,9 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * Warns of members that have lost their role because a revocation cut their admission. They may be innocent, so the
-   * warning lasts until an admin readmits or revokes them.
+   * Warns of members that have lost their role because a revocation cut their admission. Say Ben admits Cara on
+   * Tuesday, and is removed as of Monday. Cara is then out too. She may be innocent, so the warning lasts until an
+   * admin readmits or revokes her.
    */
   #cutAdmissionsOf(root: Store): Reason[] {
     const { system } = root;
@@ -99,8 +98,8 @@ export class CutFindings implements NodeFeature {
       const { kind, by } = system.lastChangeOf(key)!;
       if (kind !== "cut" || system.standingOf(key)!.revocations.length > 0) return [];
 
-      const name = this.#membership.labelOf(root, key);
-      const admitter = this.#membership.labelOf(root, by);
+      const name = this.#options.membership.labelOf(root, key);
+      const admitter = this.#options.membership.labelOf(root, by);
       const fact = isInvite(system, by)
         ? `${name} has joined with an invite that was used or closed`
         : `${admitter} admitted ${name} after its own role was revoked`;
@@ -111,13 +110,14 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * Warns of members that have joined with an invite while an admin withdrew it. A withdrawal cuts nothing, so they
-   * stay. One of them could be a removed person under a new name.
+   * Warns of members that have joined with an invite while an admin withdrew it. A withdrawal only makes the members
+   * that know of it refuse the invite, so those users stay. One of them could be a removed person under a new name.
    */
   #unseenJoinsOf(root: Store): Reason[] {
     const { system, roster } = root;
-    // Only *tickets*, the invites from level 4 on, list their users.
-    if (!system.hasTickets() || !isAdminOf(root)) return [];
+    // A store of an earlier release is *migrated* when an admin's node has updated its format. Until then, its invites
+    // do not list their users.
+    if (!isMigrated(root) || !isAdminOf(root)) return [];
 
     const joined = [...system.ops()].flatMap(({ id, author, op: { op } }) => {
       // A member that is not an admin can withdraw only its own invites, which add its own devices.
@@ -143,35 +143,14 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * Warns of writes that are cut only because the revoker ("its author" in the text) had not seen them. Admins hear of
-   * them, and so do the other devices of the writes' author. The author itself is left out, because `#cutWritesOf`
-   * tells it.
-   */
-  #missedWritesOf(store: Store): Reason[] {
-    const members = this.#membership.of(store);
-    const isAdmin = isAdminOf(store);
-    return recentlyMissed(store, members, this.#clock.now()).flatMap(({ member, count }) => {
-      const isOwnPerson = isSamePerson(members, member, store.author);
-      if (equalBytes(member, store.author) || !(isAdmin || isOwnPerson)) return [];
-      const keep = advice("keep-writes", "keep the writes of this member", shortForm(member));
-      const name = this.#membership.labelOf(store, member);
-      return coded(
-        "writes-missed",
-        { member: name, count },
-        reason`a revocation has cut ${counted(count, "earlier write")} of ${name} that its author had not seen: unless you distrust the dates, an admin should ${keep} within seven days`,
-      );
-    });
-  }
-
-  /**
-   * Warns of members that are back, because their remover was revoked by somebody who had not seen that removal. The
-   * code `member-doubtful` covers any member that is in despite a removal, so blind grants have it too.
+   * Warns of members that are back by accident. Say Ben removes Cara, and Ann removes Ben before she has seen that.
+   * Cara's removal is then cut. The code `member-doubtful` covers any member that is in despite a removal.
    */
   #missedRemovalsOf(root: Store): Reason[] {
     if (!isAdminOf(root)) return [];
     return missedRemovals(root).flatMap(({ id, member }) => {
       if (!this.#hasArrivedLately(root, id)) return [];
-      const name = this.#membership.labelOf(root, member);
+      const name = this.#options.membership.labelOf(root, member);
       return coded(
         "member-doubtful",
         { member: name },
@@ -183,7 +162,8 @@ export class CutFindings implements NodeFeature {
   /**
    * Warns of members whose admission is cut, but that a concurrent promotion has kept in. That *blind* grant is `term`.
    * `isOfDevice` says that it has kept only a device of a rightful member. Everybody hears of such a device until
-   * `revokeBlindDevices` removes it. Only admins hear of a whole person, which stays unless they remove it.
+   * `revokeBlindDevices` removes it. Only admins hear of a whole person that was kept in, which stays unless they
+   * remove it.
    */
   #blindGrantsOf(root: Store): Reason[] {
     const { system } = root;
@@ -192,8 +172,8 @@ export class CutFindings implements NodeFeature {
       // `isMember` holds only for devices, so a recovery key gets no warning of its own.
       if (!system.isMember(key) || !(isOfDevice || isForAdmin)) return [];
 
-      const name = this.#membership.labelOf(root, key);
-      const admin = this.#membership.labelOf(root, term.by as PubKey);
+      const name = this.#options.membership.labelOf(root, key);
+      const admin = this.#options.membership.labelOf(root, term.by as PubKey);
       const remedy = isOfDevice
         ? `${admin} removes it when it hears of that`
         : reason`if you do not trust it, ${this.#removalOf(root, key, "remove it")}`;
@@ -208,7 +188,10 @@ export class CutFindings implements NodeFeature {
   /** Advises the removal of the member's whole person, or says who can do that if this node cannot. */
   #removalOf(root: Store, member: PubKey, words: string): Reason {
     const { system } = root;
-    const removable = { targets: presentKeys(system, member), lostPhrases: this.#account.lostPhrases(root) };
+    const removable = {
+      targets: presentKeys(system, member),
+      lostPhrases: this.#options.account.lostPhrases(root),
+    };
     // A removal finds a person by one of its devices, and `member` may be a recovery key.
     const [device = member] = system.isMember(member) ? [member] : system.devicesOf(member);
     return removalAdvice(root, removable, advice("revoke", words, shortForm(device)));
@@ -220,13 +203,13 @@ export class CutFindings implements NodeFeature {
    * those writes still shows it.
    */
   #cutWritesOf(top: Store, { isBrief }: { isBrief: boolean }): Reason[] {
-    const root = this.#catalog.rootOf(top)?.store;
+    const root = this.#options.catalog.rootOf(top)?.store;
     if (root === undefined || !this.#mayHaveRecentCut(root)) return [];
-    return [top, ...this.#catalog.below(top)].flatMap((store) => {
+    return [top, ...this.#options.catalog.below(top)].flatMap((store) => {
       const { count, lastSeq } = this.#ownCutWrites(store);
       if (count === 0 || (isBrief && store.history.local.ownTip().seq > lastSeq + 1)) return [];
 
-      const path = this.#catalog.pathOf(this.#catalog.entryOf(store)!);
+      const path = this.#options.catalog.pathOf(this.#options.catalog.entryOf(store)!);
       return coded(
         "writes-cut",
         { count },
@@ -237,21 +220,18 @@ export class CutFindings implements NodeFeature {
 
   /**
    * Whether this node is a member that was revoked at some time, and has heard of the last change of its role lately. A
-   * removed node is left out, because `Departures` warns it. *Level ops* are the system ops that release 0.1 did not
-   * know, such as revocations.
+   * removed node is left out, because `Departures` warns it.
    */
   #mayHaveRecentCut({ system, roster, history, author }: Store): boolean {
-    if (!system.hasLevelOps() || !roster.can(author, "read")) return false;
-    if (system.standingOf(author)?.revocations.length === 0) return false;
-    // `wallMs` is when this node received the op. The fallback is only defensive, because a root is never pruned. In a
-    // damaged log, the op counts as old here, whereas `writeOf` throws.
+    if (!roster.can(author, "read") || system.standingOf(author)?.revocations.length === 0) return false;
+    // `wallMs` is when this node received the op. One that a damaged log lacks counts as old.
     const heardMs = history.local.get(system.lastChangeOf(author)!.id)?.wallMs ?? 0;
-    return this.#clock.now() - heardMs < CUT_WARNING_MS;
+    return this.#options.clock.now() - heardMs < CUT_WARNING_MS;
   }
 
   /** Goes by the time at which this node has received the op, which can be long after its date. */
   #hasArrivedLately(root: Store, id: Uint8Array): boolean {
-    return this.#clock.now() - writeOf(root, id).wallMs < CUT_WARNING_MS;
+    return this.#options.clock.now() - writeOf(root, id).wallMs < CUT_WARNING_MS;
   }
 
   #ownCutWrites(store: Store): OwnCutWrites {

@@ -1,5 +1,6 @@
 /**
- * Finishes, without being asked, what changes of membership have left open (weaver.md §7).
+ * Finishes, without being asked, what changes of membership have left open (weaver.md §7). The members are listed in a
+ * *root* store, and its children share them. A *cut* names a revoked member's last writes that count in one store.
  *
  *   revokeBlindDevices   removes a device that is a member only because of a promotion concurrent with a removal
  *   childCuts.follow     applies the revocations of a root in its child stores
@@ -41,12 +42,12 @@ export function memberFollowUp(options: MemberFollowUpOptions): NodeFeature {
     // of the other steps due.
     onCreated: (store) => childCuts.follow(store),
     onSystemChanged: follow,
-    // A session that is in sync may have completed a copy, so that it can be cut. One that has ended may have brought
-    // the refusal that confirms a departure.
+    // A cut waits until this node has all earlier writes of the member, which a session in sync may have brought. A
+    // session that has ended may have been refused, which shows a leaving node that its peer knows it is out.
     onSessionSame: ({ store }) => follow(store),
     onSessionEnded: ({ store }) => follow(store),
-    // Catches up on changes that arrived during the start. A store that is not in sync with a peer may be stale, and
-    // should neither be cut nor deleted right away. It waits for a session or the next tick.
+    // Catches up on changes that arrived during the start. A store that is not in sync with a peer may be stale, so it
+    // should neither get a cut nor be deleted right away. It waits for a session or the next tick.
     onStarted: () =>
       Promise.all(connector.sessions().flatMap(({ store, isSame }) => (isSame ? follow(store) : []))),
     onTick: () => Promise.all(catalog.open().map(follow)),

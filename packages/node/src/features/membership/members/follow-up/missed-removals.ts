@@ -14,6 +14,7 @@ import { revocationsIn, timeOf } from "../revocations.ts";
 export interface MissedRemoval {
   /** The id of the revocation that is cut. */
   readonly id: IntentionId;
+  /** The member that is back, like Cara. */
   readonly member: PubKey;
 }
 
@@ -24,7 +25,8 @@ export interface MissedRemoval {
 const cache = new WeakMap<Store, { version: number | undefined; missed: MissedRemoval[] }>();
 
 /**
- * Leaves out members whose role has changed since the cut removal, because an admin has then decided about them again.
+ * `root` is the store that lists the members. Those whose role has changed since the cut removal are left out, because
+ * an admin has then decided about them again.
  */
 export function missedRemovals(root: Store): MissedRemoval[] {
   const { system } = root;
@@ -45,7 +47,9 @@ export function missedRemovals(root: Store): MissedRemoval[] {
       ?.every(({ untilMs }) => timeOf(id) < untilMs);
     // `ops` yields views of the storage's buffers, so what the cache keeps is copied.
     const member = op.revoke.member.slice() as PubKey;
+    // `op.revoke.role` is the role that the cut revocation would have left. A higher role is a greater number.
     const isBack = system.isMember(member) && system.roleNow(member) > op.revoke.role;
+    // Ids sort by time.
     const isUnchangedSince = isBack && compareBytes(system.lastChangeOf(member)!.id, id) < 0;
     return wasMeantToStay && isUnchangedSince ? { id: id.slice() as IntentionId, member } : [];
   });

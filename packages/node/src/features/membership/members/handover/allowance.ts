@@ -1,30 +1,37 @@
 /**
- * Counts what the devices of one person have handed over since the latest removal of one of them.
+ * Bounds the writes and files that removed devices may still deliver, in a *handover* (weaver.md §7). Without a bound,
+ * a removed person could fill the disks of the team. The count starts at the latest revocation of any of their keys.
  *
- * The bound is for the whole person, who could otherwise multiply it by adding devices beforehand. Writes are counted in the
- * logs, so those that other nodes have taken count too. Files stay where they were taken, so each node notes its own.
+ * A revocation's *cut* names the device's last writes that count. So the writes beyond it are charged as handed over.
+ *
+ * The bound is for the whole person, who could otherwise multiply it by adding devices beforehand. Writes are counted
+ * in the logs, so those that other nodes have taken count too. Files stay where they were taken, so each node notes its
+ * own in a `Ledger`.
  */
 import type { Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
 import { bytesKey, compareBytes, toHex, type FileRef, type PubKey } from "@lattice/model";
 import { HANDOVER_BYTES_MAX, HANDOVER_FILE_BYTES_MIN, HANDOVER_OPEN_MS } from "../../../../limits.ts";
+import { cutsOf } from "../revocations.ts";
 import type { HandoverPorts } from "./handover-ports.ts";
-import { cutsOf, endedTermsOf, type Removal } from "./removal.ts";
+import { endedTermsOf, type Removal } from "./removal.ts";
 import { costOf } from "./screen-writes.ts";
 
-/** A setting of the inventory, as JSON. */
+/** What this node saves about one allowance, as JSON in its settings. */
 interface Ledger {
   /** When the handover ends. Absent until something is taken. */
   endMs?: number;
+  /** The cost of all files that have begun to arrive. */
   fileBytes: number;
   /** Whether each file that counts has arrived completely, by its name. */
   readonly files: Record<string, boolean>;
 }
 
 export class Allowance {
-  /** The same for all devices of the person. */
+  /** Names the person's latest revocation. So all their devices share it, and a further one starts a new ledger. */
   readonly name: string;
   readonly #root: Store;
+  /** All keys that the person has ever had. */
   readonly #keys: readonly PubKey[];
   readonly #ports: HandoverPorts;
   readonly #ledger: Ledger;
@@ -36,6 +43,7 @@ export class Allowance {
     this.#keys = root.system.keysOf(member);
     this.#ports = ports;
     const ids = this.#keys.flatMap((key) => ports.membership.revocationsOf(root, key).map(({ id }) => id));
+    // Ids sort by time.
     this.name = `handover/${toHex(ids.sort(compareBytes).at(-1)!)}`;
     const stored = ports.inventory.setting(this.name);
     this.#ledger = stored === undefined ? { fileBytes: 0, files: {} } : (JSON.parse(stored) as Ledger);
@@ -46,12 +54,13 @@ export class Allowance {
   }
 
   leftBytes(): number {
-    // On a keeper, the whole handover gets at most half of the room that the team has now, so it cannot fill the quota.
+    // Only a *keeper*, a server that stores the data of teams, has quotas. There, the whole handover gets at most half
+    // of the room that the team has now, so it cannot fill the quota.
     const roomBytes = this.#ports.keeping?.handovers?.roomBytes() ?? Infinity;
     return Math.min(HANDOVER_BYTES_MAX, roomBytes / 2) - this.#ledger.fileBytes - this.#countWrites();
   }
 
-  /** Must be called before the log has them. */
+  /** Must be called before the writes are in the log, or `#countWrites` could count them too. */
   noteWrites(cost: number): void {
     this.#writeBytes = this.#countWrites() + cost;
   }
@@ -60,7 +69,10 @@ export class Allowance {
     return this.#ledger.files[name] === true;
   }
 
-  /** Counts a file before its first byte, and only once if its transfer is repeated. Resolves with false if it does not fit. */
+  /**
+   * Counts a file before its first byte, and only once if its transfer is repeated. Resolves with false if it does not
+   * fit.
+   */
   async beginFile(name: string, { size }: FileRef): Promise<boolean> {
     if (name in this.#ledger.files) return true;
     const cost = Math.max(Number(size), HANDOVER_FILE_BYTES_MIN);
@@ -76,7 +88,9 @@ export class Allowance {
     return this.save();
   }
 
-  /** The first call starts the time that the handover has. With `isHostile`, that is over. */
+  /**
+   * The first call sets the deadline. `isHostile` says that a device has sent an invalid write, and ends the handover.
+   */
   save({ isHostile = false } = {}): Promise<void> {
     const { clock, inventory } = this.#ports;
     this.#ledger.endMs = isHostile ? 0 : (this.#ledger.endMs ?? clock.now() + HANDOVER_OPEN_MS);
@@ -92,7 +106,10 @@ export class Allowance {
   }
 }
 
-/** The cost of a former member's writes beyond the cuts of its last grant. */
+/**
+ * The cost of a former member's writes beyond the cuts of its last grant of a role, its `term`. The walk goes back from
+ * each of its last writes. After a fork there are several, and `seen` counts their common past once.
+ */
 function cutBytesOf(store: Store, { root, key }: { root: Store; key: PubKey }): number {
   const term = root.system.isFormerMember(key) ? endedTermsOf(root, key).at(-1) : undefined;
   const cuts = term === undefined ? [] : cutsOf(store, term);
@@ -100,11 +117,11 @@ function cutBytesOf(store: Store, { root, key }: { root: Store; key: PubKey }): 
   const seen = new Set<string>();
   let bytes = 0;
   for (const tip of local.tips(key)) {
-    // A walk ends at the genesis, whose `seq` is 0, or at the snapshot.
+    // A walk ends at the store's first write, whose `seq` is 0, or where a snapshot has replaced the older writes.
     let write = local.get(tip.id)?.intention;
     while (write?.seq && bytes <= HANDOVER_BYTES_MAX && !seen.has(bytesKey(write.id))) {
       const { id, storePrev } = write;
-      if (cuts.every((tips) => isWithinCut(store, id, tips))) break;
+      if (cuts.every(({ tips }) => isWithinCut(store, id, tips))) break;
       seen.add(bytesKey(id));
       bytes += costOf(write);
       write = local.get(storePrev)?.intention;

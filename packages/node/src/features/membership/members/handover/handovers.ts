@@ -1,11 +1,12 @@
 /**
  * Lets a removed device hand over the writes that it made before its removal, with their files (weaver.md §7). Service.
  *
- * Say Ben writes on a train, and Ann removes him meanwhile. Members and keepers refuse his next session, so his writes would
- * never reach her. After each refusal, his node therefore opens one more channel to that peer, which carries data only in one
- * direction. The writes arrive beyond the cut, so they have no effect until an admin keeps them.
+ * Say Ben writes on a train, and Ann removes him meanwhile. All peers refuse his next session, so his writes would
+ * never reach her. After each refusal, his node therefore opens one more channel to that peer, which carries data only
+ * in one direction. The writes have no effect until an admin chooses to keep them.
  *
- * This file decides when to start. The two sides are `giveHandover` and `takeHandover`, which a page loads on demand.
+ * This file decides when to start. The two sides are `giveHandover` and `takeHandover`, which a web page loads on
+ * demand.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, nextAbort, steadyNow, withTimeout } from "@lattice/model";
@@ -16,9 +17,11 @@ import { HANDOVER_CLOSE_MS, HANDOVER_PAUSE_MS_MAX, REDIAL_MS_MIN } from "../../.
 import type { HandoverPorts } from "./handover-ports.ts";
 
 interface Attempts {
-  /** Each one that fails doubles the pause. */
+  /** The number of attempts that have left something to hand over. Each doubles the pause. */
   readonly count: number;
-  /** `Infinity` while one is running, and after one has ended for good. */
+  /**
+   * The earliest time of the next attempt. `Infinity` while one is running, and after one has left nothing to retry.
+   */
   readonly nextMs: number;
 }
 
@@ -26,7 +29,7 @@ export class Handovers implements NodeFeature {
   readonly #ports: HandoverPorts;
   readonly #stopping = new AbortController();
   readonly #giving = new Set<Promise<unknown>>();
-  /** For each root, by the `bytesKey` of the peer. */
+  /** For each *root*, the store that lists a team's members, by the `bytesKey` of the peer. */
   readonly #attempts = new WeakMap<Store, Map<string, Attempts>>();
 
   constructor(ports: Omit<HandoverPorts, "signal" | "busy">) {
@@ -36,8 +39,10 @@ export class Handovers implements NodeFeature {
   async onSessionEnded({ store: root, peer, end, isLive }: SyncSession): Promise<void> {
     const isRemoved = end?.kind === "refused" && end.code === REMOVED;
     const key = bytesKey(peer);
-    // The peer has accepted this node again, so its next refusal is about another removal.
+    // `isLive` says that the session had caught up. The peer has then accepted this node again, so its next refusal is
+    // about another removal.
     if (isLive) this.#attempts.get(root)?.delete(key);
+    // One handover covers a root and its children, so the session of a child starts none.
     if (root.parent !== undefined || !isRemoved) return;
 
     const { clock } = this.#ports;
@@ -55,6 +60,7 @@ export class Handovers implements NodeFeature {
     if (!isOver) attempts.set(key, { count: count + 1, nextMs: steadyNow(clock) + pauseMs });
   }
 
+  /** A removed device has opened a channel to this node. */
   async onHandover(root: Store, channel: SyncChannel, frames: AsyncIterator<Uint8Array>): Promise<void> {
     try {
       const { takeHandover } = await loadRoleChanges();
@@ -67,8 +73,8 @@ export class Handovers implements NodeFeature {
   }
 
   /**
-   * Gives the running handovers a moment, because a program that runs for one command ends right after the refusal. Undefined if
-   * there are none.
+   * Gives the running handovers a moment, because a program that runs for one command ends right after the refusal.
+   * Undefined if there are none.
    */
   whenGiven(): Promise<unknown> | undefined {
     if (this.#giving.size === 0) return undefined;

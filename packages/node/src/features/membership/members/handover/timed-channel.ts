@@ -1,4 +1,7 @@
-/** The channel of a handover. It ends if the other side stalls, or if the node closes. */
+/**
+ * The channel over which a removed device delivers its last writes. It ends if the other side stalls, or if the node
+ * closes.
+ */
 import { LatticeError, type Clock } from "@lattice/model";
 import type { SyncChannel } from "@lattice/sync";
 import { HANDOVER_WAIT_MS } from "../../../../limits.ts";

@@ -1,4 +1,7 @@
-/** The changes of members and phrases that only a user's call or a removal starts, so a page loads them on first use. */
+/**
+ * The code that is needed only when a user changes members or recovery phrases, or after a device was removed. A web
+ * page loads it on first use, so that it starts faster.
+ */
 export { PhraseReplacement } from "../../people/phrase-replacement.ts";
 export { giveHandover } from "../handover/give-handover.ts";
 export { takeHandover } from "../handover/take-handover.ts";

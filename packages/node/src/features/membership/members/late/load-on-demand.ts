@@ -3,7 +3,9 @@ import type * as roleChanges from "./changes.ts";
 
 const load = retryableImport(() => import("./changes.ts"));
 
-/** `#role-changes` in browsers. A call loads the code before it changes anything, so it can be repeated. */
+/**
+ * What the import `#role-changes` is in browsers. A caller changes nothing before this resolves, so it can be repeated.
+ */
 export function loadRoleChanges(): Promise<typeof roleChanges> {
   return load().catch((cause: unknown) => {
     const text =

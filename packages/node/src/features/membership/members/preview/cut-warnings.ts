@@ -2,9 +2,11 @@
  * The warnings for a user who removes a member or lowers its role. `Revoker` collects them before it writes, also in a
  * dry run.
  *
- * A revocation names a *cut*: the last writes of its targets that still count. All others lose their effect, whether
- * they are later than the time that the user has chosen, or have not reached this node. Each function describes one
- * consequence of that, and returns an empty list if it does not apply.
+ * A revocation names a *cut*: the last writes of the revoked keys, its *targets*, that still count. All others lose
+ * their effect, whether they are later than the time that the user has chosen, or have not reached this node. Each
+ * function describes one consequence of that. People whose admission is cut are *evicted*.
+ *
+ * The *root* is the store that lists the members. A *keeper* is a server that stores and forwards the team's writes.
  */
 import type { Store } from "@lattice/kernel";
 import { checkpointIn, listNames } from "@lattice/kernel/internal";
@@ -27,34 +29,32 @@ import type { Connector } from "../../../../sessions/connector.ts";
 import { teamName } from "../../../../stores/store-name.ts";
 import { includesBytes } from "../key-checks.ts";
 import type { CutPreview, PreviewPorts } from "./preview-cut.ts";
-import type { RevocationPlan, RevocationRequest } from "../revocation-plan.ts";
+import { cutMergedDevices } from "../rules/merged-devices.ts";
+import type { RevocationPlan, RevocationRequest } from "../rules/revocation-plan.ts";
 
-export function evictions(
-  root: Store,
-  planned: { cut: CutPreview; plan: RevocationPlan },
-  { force }: Pick<RevocationRequest, "force">,
-): Reason[] {
-  const names = evictedNames(root, planned);
-  return names.length === 0 ? [] : [wouldEvict(names, force === true)];
-}
-
-/** Names the other people who lose their role, and the merged ones who lose their rows, because their admission is cut. */
+/**
+ * Names the evicted people. That includes a person whose devices were *merged* into another person since. Those devices
+ * keep their role, but lose their rows from before the merge.
+ */
 export function evictedNames(
   { system }: Store,
   { cut, plan }: { cut: CutPreview; plan: RevocationPlan },
 ): string[] {
   const present = cut.admitted.filter(({ isCut }) => isCut).map(({ key }) => key);
-  const merged = plan.cutMergedDevices().map(({ formerPerson }) => formerPerson);
+  const merged = cutMergedDevices(plan).map(({ formerPerson }) => formerPerson);
   return [...present, ...merged].map((key) => system.personName(key) || shortForm(key));
 }
 
-/** The result of a dry run in one root. */
+/** The result of a dry run in one root. `evicted` are the names from `evictedNames`. */
 interface Previewed {
   readonly evicted?: readonly string[];
   readonly warnings?: readonly Reason[];
 }
 
-/** Turns the `evictions` among the warnings of several roots into one refusal. */
+/**
+ * Turns each `wouldEvict` among the warnings of several roots into one refusal. `evicted` alone is not a reason,
+ * because the user may have accepted it, or chosen to keep those people.
+ */
 export function assertNoEviction(previews: readonly Previewed[]): void {
   const names = previews.flatMap(({ evicted = [], warnings = [] }) =>
     warnings.some((each) => codeIn(each)?.code === "would-evict") ? evicted : [],
@@ -62,7 +62,7 @@ export function assertNoEviction(previews: readonly Previewed[]): void {
   if (names.length > 0) throw new LatticeError("failed-precondition", wouldEvict(names, false));
 }
 
-function wouldEvict(names: readonly string[], isForced: boolean): Reason {
+export function wouldEvict(names: readonly string[], isForced: boolean): Reason {
   const members = [...new Set(names)].join(", ");
   const fact = `this also cuts the admission and the writes of ${members}`;
   return coded(
@@ -76,8 +76,8 @@ function wouldEvict(names: readonly string[], isForced: boolean): Reason {
 
 /**
  * Counts the writes that this node has, and that lie beyond the cut. Without `member`, the targets' own writes get no
- * warning, because the user knows of them already. Writes that a checkpoint has made final are counted only in a dry
- * run. A real removal tries to undo that checkpoint, and reports the result itself.
+ * warning, because the user knows of them already. Writes are *final* if a snapshot has replaced them, and only a dry
+ * run counts those. A real removal tries to undo that snapshot, and reports the result itself.
  */
 export function cutWrites(
   root: Store,
@@ -89,8 +89,8 @@ export function cutWrites(
     0,
   );
 
-  // A former member whose admission is cut loses all its writes. In each store, the highest sequence number is their
-  // count.
+  // `departed` are former members whose admission is cut, so they lose all their writes. An author numbers its writes
+  // in a store from 1, so the highest number is their count.
   const ofDeparted = cut.departed.flatMap((key) => {
     const tops = cut.stores.map(({ store }) =>
       Math.max(0, ...store.history.local.tips(key).map(({ seq }) => seq)),
@@ -120,8 +120,8 @@ function wouldCut(
 }
 
 /**
- * One line for each child store whose erasure the revocations cut. An *erasure* is an admin's op that deletes a
- * store's history (pruning.md §4).
+ * One line for each child store whose erasure the revocations cut. An *erasure* is an admin's op that deletes a store's
+ * history (pruning.md §4). If it is cut, the data comes back from any node that still has the old log, an *archive*.
  */
 export function cutErasures(
   root: Store,
@@ -162,7 +162,7 @@ export function unseenWrites(
   const hasTimedOut = !isSynced && keepers.length > 0 && keepers.every(isLive);
   const isAway = (peer: PubKey): boolean => hasTimedOut || !isLive(peer);
 
-  // A target that is connected has sent its writes itself.
+  // A target that is connected has sent its writes itself, and a reader has none. Only the others are at risk.
   const isWriter = (key: PubKey): boolean => system.isMember(key) && roster.can(key, "write");
   const writers = targets.filter((key) => isWriter(key) && !equalBytes(key, author) && isAway(key));
 

@@ -1,10 +1,14 @@
 /**
  * Shows what a revocation would keep and cut, for a dry run and for the reply to a real one (weaver.md §7).
  *
- * A revocation's *cut* keeps the writes of its targets that this node has, or only those dated before `sinceMs`. The
- * others lose their effect, and so do the admissions among them. An author numbers its writes in a store from 1, so the
- * counts here are differences of such sequence numbers. Those of other nodes come from *receipts*, in which each states
- * the last writes that it holds.
+ * A revocation's *cut* keeps those writes of the revoked keys, its *targets*, that this node has, or only those dated
+ * before `sinceMs`. The others lose their effect, and so do the admissions among them. An author numbers its writes in
+ * a store from 1, so the counts here are differences of such sequence numbers. Those of other nodes come from
+ * *receipts*, in which each states the last writes that it holds.
+ *
+ * The *root* is the store that lists the members, and each of its children gets its own cut. A *checkpoint* replaces a
+ * child's old writes by a snapshot. That makes them *final*: no cut can take them. In the fields below, "the member"
+ * stands for all targets.
  */
 import { bytesKey, equalBytes, type Clock, type PubKey } from "@lattice/model";
 import { cutTips, type Store } from "@lattice/kernel";
@@ -14,8 +18,10 @@ import { nameInTeam } from "../../../../stores/children/data-child-name.ts";
 import { conditionOf } from "../../../../stores/invite-condition.ts";
 import type { Membership } from "../../../../stores/membership.ts";
 import type { Receipts } from "../../../copies/receipts/receipts.ts";
-import { includesBytes, isDevice, isSamePerson } from "../key-checks.ts";
-import type { RevocationPlan } from "../revocation-plan.ts";
+import { grantsOf, includesBytes, isDevice, isSamePerson } from "../key-checks.ts";
+import { dependentsOf } from "../rules/dependents.ts";
+import { keptFormerDevices } from "../rules/regrants.ts";
+import type { RevocationPlan, RevocationRequest } from "../rules/revocation-plan.ts";
 import { timeOf } from "../revocations.ts";
 import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 
@@ -26,11 +32,12 @@ export interface PreviewPorts {
   readonly receipts: Receipts;
 }
 
-/** Counts of the member's intentions in one store. If it has forked, they are those of its longest branch. */
+/** Counts of the member's writes in one store. If its writes have branched, the longest branch is counted. */
 export interface StoreCut {
   readonly store: Store;
   /** The name is read now, because the store may be gone by the time this is shown. */
   readonly name: string;
+  /** These writes are meant to stay, and do. */
   readonly keptCount: number;
   /** These writes are on this node, and lose their effect. */
   readonly cutCount: number;
@@ -43,6 +50,7 @@ export interface StoreCut {
 }
 
 export interface CutPreview {
+  /** The stores that get a cut from this node, the root first. */
   readonly stores: readonly StoreCut[];
   /**
    * Names of the child stores that get no cut from this node. The member's writes there count until an admin
@@ -57,18 +65,12 @@ export interface CutPreview {
   readonly openInviteCount: number;
 }
 
-interface Cutting {
-  readonly targets: readonly PubKey[];
-  readonly sinceMs?: number | undefined;
-}
+type Cutting = Pick<RevocationRequest, "targets" | "sinceMs">;
 
 /** `stores` are those that get a cut, the root first. */
-export function previewCut(
-  stores: readonly Store[],
-  { targets, sinceMs, plan }: Cutting & { plan: RevocationPlan },
-  ports: PreviewPorts,
-): CutPreview {
-  const { system } = stores[0]!;
+export function previewCut(stores: readonly Store[], plan: RevocationPlan, ports: PreviewPorts): CutPreview {
+  const { system } = plan.root;
+  const { targets, sinceMs } = plan.request;
   const isOfTargetPerson = (key: Uint8Array): boolean =>
     targets.some((target) => isSamePerson(system, target, key as PubKey));
 
@@ -77,18 +79,16 @@ export function previewCut(
   const isShown = (key: PubKey): boolean => system.isMember(key) || system.devicesOf(key).length === 0;
   const nameOf = (key: PubKey): string =>
     system.isMember(key) ? system.memberName(key) : system.personName(key);
-  // Only other people are listed, because the plan itself takes care of the keys that stay in the targets' own person.
-  const admitted = plan
-    .dependents()
+  // Only other people are listed. A key of the targets' own person that is not a target gets its role again unasked.
+  const admitted = dependentsOf(plan)
     .filter(({ key }) => isShown(key) && !isOfTargetPerson(key))
     .map(({ key, isCut }) => ({ key, role: system.roleNow(key), name: nameOf(key), isCut }));
 
-  // A former member that has no grant left loses its earlier writes too, unless the plan gives it a new one. One
-  // without `terms`, which are its grants that count now, has lost them already. Without `sinceMs`, the cut keeps all
-  // admissions that this node has, so nobody loses any.
-  const kept = plan.keptFormerDevices();
+  // A former member that has no grant left loses its earlier writes too, unless it gets a new one. Without `sinceMs`,
+  // the cut keeps all admissions that this node has, so nobody loses any.
+  const kept = keptFormerDevices(plan);
   const losesWrites = (key: PubKey) =>
-    system.standingOf(key)?.terms.length && plan.grantsLeft(key).length === 0 && !includesBytes(kept, key);
+    grantsOf(system, key).length > 0 && plan.grantsLeft(key).length === 0 && !includesBytes(kept, key);
   const formerMembers = sinceMs === undefined ? [] : system.formerMembers();
   const departed = formerMembers
     .map(({ key }) => key)
@@ -109,10 +109,10 @@ export function previewCut(
 }
 
 /**
- * Corrects a preview after the revocation. A checkpoint makes the writes that it covers final, so the revoker tries to
- * undo those that are in the way of a cut. This is called for a child in which none is in the way any more. The writes
- * that counted as final there are cut after all. `hasGoneBack` says that the child has returned to the log before its
- * checkpoint, so that its writes must be counted again.
+ * Corrects a preview after the revocation. The revoker tries to undo the checkpoints that are in the way of a cut. This
+ * is called for a child in which none is in the way any more. The writes that counted as final there are cut after all.
+ * `hasGoneBack` says that the child has returned to the log before its checkpoint, so that its writes must be counted
+ * again.
  */
 export function afterUndo(
   cut: CutPreview,
@@ -129,14 +129,8 @@ export function afterUndo(
 
   const settled = { ...counts, cutCount: counts.cutCount + counts.finalCount, finalCount: 0 };
   const stores = isListed ? cut.stores.with(at, settled) : [...cut.stores, settled];
-  return {
-    ...cut,
-    stores,
-    uncutChildren: uncutChildren(
-      stores.map((each) => each.store),
-      ports.catalog,
-    ),
-  };
+  const withCut = stores.map((each) => each.store);
+  return { ...cut, stores, uncutChildren: uncutChildren(withCut, ports.catalog) };
 }
 
 /**

@@ -1,9 +1,14 @@
 /**
- * Finds out whether keys leave a team that are the last to open some rows of a circle, which is then `lost`
- * (circles.md §5). That is a refusal, or a warning in a dry run or with `force`.
+ * Finds out whether a removal or a departure takes the last keys that can open some rows of a *circle*: a part of a
+ * team with encryption keys of its own (circles.md §5). The circle is then *stranded*, and the change is refused. A dry
+ * run, or a change with `force`, only warns.
  *
- * It judges by the wraps, so an admin outside the circle can ask. Any person who stays in the team counts as a holder,
- * because an admin can add them to the circle again. A device without a copy does not, because it may have signed out.
+ * Say only Ben's phone has a key of the circle "board". If Ann removes the phone, nobody can read those rows again.
+ *
+ * A *wrap* is a circle's key, encrypted for one device or recovery key. Everybody sees whom a wrap is for, so an admin
+ * outside the circle can judge this. A wrap for a person who has left the circle but stays in the team is enough,
+ * because an admin can add them again. A wrap for a device without a copy of the store is not, because that device may
+ * have signed out.
  */
 import type { Store } from "@lattice/kernel";
 import { loadedCirclesOf, wrapFor } from "@lattice/keyring";
@@ -26,9 +31,10 @@ import type { Receipts } from "../../../copies/receipts/receipts.ts";
 import { includesBytes, isSamePerson } from "../key-checks.ts";
 
 interface Loss {
-  /** Keys of one person that are in the team, or were until this call. */
+  /** The devices and recovery keys that go. They belong to one person. */
   readonly keys: readonly PubKey[];
   readonly isDryRun: boolean;
+  /** Knows which devices have no copy of the store. */
   readonly receipts: Pick<Receipts, "isCertainlyAbsent">;
 }
 
@@ -55,15 +61,18 @@ export function strandedCircles(root: Store, { keys, isDryRun, receipts }: Loss)
 
   const staying = keysInTeam(system).filter((key) => !includesBytes(keys, key));
   const isUsable = (key: PubKey): boolean => !receipts.isCertainlyAbsent(root, key);
+  // `after` and `before` are those who could open wraps after the change, and before it.
   const after = withFormerPhrases(system, staying).filter(isUsable);
   const before = [...after, ...withFormerPhrases(system, keys)];
-  // Nobody can enter a list, so nobody who stays loses its rows once all its people have gone.
+  // A circle without a name is a private chat. Nobody can enter one, so nobody who stays loses its rows once all its
+  // people have gone.
   const hasReaders = ({ address, view }: SealedCircle): boolean =>
     "name" in address || view.recipients.some((key) => includesBytes(staying, key));
   const isStranded = (circle: SealedCircle): boolean =>
     openedCount(circle, after, system) < openedCount(circle, before, system) ||
     (waitsInVain(circle, after) && !waitsInVain(circle, before));
 
+  // Whether the whole person goes, and not only some of its devices.
   const isPerson = !staying.some((key) => isSamePerson(system, key, first));
   const member = (isPerson ? system.personName(first) : system.memberName(first)) || shortForm(first);
   return circles
@@ -78,19 +87,25 @@ export function strandedCircles(root: Store, { keys, isDryRun, receipts }: Loss)
     });
 }
 
-/** The devices and recovery keys that get the root's keys. */
+/** The devices and recovery keys that get the team's encryption keys. */
 export function keysInTeam(system: SystemState): PubKey[] {
   return [...system.memberKeys(), ...system.servedRecoveryKeys()];
 }
 
-/** A node also borrows the replaced phrases of a person who is in the team. */
+/** Adds all recovery keys that the people of `present` have ever had. A replaced phrase still opens its old wraps. */
 function withFormerPhrases(system: SystemState, present: readonly PubKey[]): PubKey[] {
   const ofPeople = present.flatMap((key) => system.keysOf(key));
   const phrases = ofPeople.filter((key) => system.kindOf(key) === KeyKind.RECOVERY);
   return [...new Map([...present, ...phrases].map((key) => [bytesKey(key), key])).values()];
 }
 
-/** Only a holder sees what a key encloses. So this assumes that it encloses all earlier ones of its author's person. */
+/**
+ * Counts the circle's keys that the holders can open. `offers` are those keys, newest first. `view.counts` holds for a
+ * key whose person was ever in the circle.
+ *
+ * A key can enclose older ones, but only those who open it see which. So it is assumed to enclose all that its author's
+ * person could open.
+ */
 function openedCount({ view }: SealedCircle, holders: readonly PubKey[], system: SystemState): number {
   const sources = holders.filter((key) => view.counts(key));
   let count = 0;
@@ -103,7 +118,10 @@ function openedCount({ view }: SealedCircle, holders: readonly PubKey[], system:
   return count;
 }
 
-/** A device in the circle assumes nothing, because it knows which keys it lacks. */
+/**
+ * Whether this device is in the circle, and lacks keys that none of the `staying` can give it. `holders` are those who
+ * can open a key that it lacks. Unlike `openedCount`, this assumes nothing about enclosed keys.
+ */
 function waitsInVain(circle: SealedCircle, staying: readonly PubKey[]): boolean {
   const holders = circle.isInside() ? circle.holders() : [];
   return holders.length > 0 && !holders.some(({ key }) => includesBytes(staying, key));

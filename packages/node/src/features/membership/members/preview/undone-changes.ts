@@ -1,6 +1,7 @@
 /**
- * Warns of the changes that a revocation with a time undoes: removals, also from circles, returns, lower roles and
- * changes of the keepers.
+ * Warns of the changes that a revocation as of an earlier time undoes. Those are removals from the team or a circle,
+ * readmissions, lower roles, and changes of the keepers. A *circle* is a part of a team with encryption keys of its
+ * own. A *keeper* is a server that stores the team's writes.
  *
  * If Ann removes an admin's device as of Monday, all that it has done since then is *cut*, and loses its effect. So a
  * member that it removed on Tuesday is back. After a theft that is the purpose, but Ann may have chosen too early a
@@ -14,17 +15,20 @@ import type { weaver } from "@lattice/proto";
 import { Role, type SystemState } from "@lattice/systemstore";
 import { teamName } from "../../../../stores/store-name.ts";
 import { isKeeperOp } from "../../../../stores/keeper-list.ts";
-import { isDevice, isSamePerson } from "../key-checks.ts";
-import type { RevocationPlan } from "../revocation-plan.ts";
+import { grantsOf, isDevice, isSamePerson, type Grant } from "../key-checks.ts";
+import type { RevocationPlan } from "../rules/revocation-plan.ts";
 
-/** Returns at most one warning, which names them all. The root's circles must have loaded. */
+/**
+ * Returns at most one warning, which names them all. `root` is the store that lists the members, and its circles must
+ * have loaded.
+ */
 export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
   const { system } = root;
   const members = new Set<string>();
   const changes = new Set<string>();
   for (const { id, author, op, void: voidReason } of system.ops()) {
-    // An op that is void already has changed nothing. The system table does not interpret a change of the keepers, so
-    // such a change is reported even if the table calls it void.
+    // A *void* op has no effect, so it cannot be undone. The system table does not interpret a change of the keepers,
+    // so such a change is reported even if the table calls it void.
     const change = voidReason ? undefined : changeOfMember(op);
     const isRelevant = change !== undefined || isKeeperOp(op);
     if (!isRelevant || !plan.cutsAdminOp({ id, author })) continue;
@@ -35,7 +39,7 @@ export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
 
     const { key, what } = change;
     // A change of a person has an op for each key, and its devices are enough to name it. This also leaves out the
-    // revocations that close invites.
+    // revocations of invites, which are keys too.
     if (!isDevice(system, key)) continue;
     if (op.op.oneofKind === "revoke" && staysOut(system, plan, { key, author })) continue;
     // A device of the author's own person goes by its own name, and any other by that of its person.
@@ -45,6 +49,7 @@ export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
     changes.add(`${what} ${label}`);
   }
 
+  // `returningIf` lists the people who would be back in a circle if these ops were cut.
   for (const { name, person } of loadedCirclesOf(root)?.returningIf((op) => plan.cutsAdminOp(op)) ?? []) {
     const label = system.personName(person) || shortForm(person);
     members.add(label);
@@ -66,14 +71,13 @@ function staysOut(
   plan: RevocationPlan,
   { key, author }: { key: PubKey; author: PubKey },
 ): boolean {
-  // A grant without a `person` makes the key its own person.
-  const isInPerson = ({ person = key }: weaver.Term): boolean => equalBytes(person, system.personOf(author));
-  return system.standingOf(key)?.terms.some(isInPerson) === true && !plan.grantsLeft(key).some(isInPerson);
+  const isInPerson = ({ person = key }: Grant): boolean => equalBytes(person, system.personOf(author));
+  return grantsOf(system, key).some(isInPerson) && !plan.grantsLeft(key).some(isInPerson);
 }
 
 function changeOfMember({ op }: weaver.SystemOp): { key: PubKey; what: string } | undefined {
-  // An admission with `after` lifts revocations, so it is a return. Even if the user keeps that member, the writes
-  // beyond its earlier cut do not come back.
+  // `after` names the revocations that an admission cancels, so one that has any is a readmission. Even if the user
+  // keeps that member, its writes since the readmission may be lost.
   if (op.oneofKind === "admit" && op.admit.after?.length)
     return { key: op.admit.member as PubKey, what: "the return, and perhaps the writes since then, of" };
   if (op.oneofKind !== "revoke") return undefined;

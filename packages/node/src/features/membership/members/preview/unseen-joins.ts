@@ -3,8 +3,8 @@ import { coded, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
 
 /**
- * The warning for a node that closes an open invite without having synced. An invite is a key, which a revocation
- * closes. Its cut leaves out the people who have just joined with it.
+ * The warning for a node that *closes* an open invite without having synced. A closing revokes the invite, and lists
+ * the uses that this node has seen. Anybody who has just joined through another node is missing there, and is out.
  */
 export function unseenJoins(root: Store): Reason {
   const text =

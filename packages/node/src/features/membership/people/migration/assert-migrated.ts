@@ -1,6 +1,8 @@
 /**
- * The one question about the age of a store (weaver.md §9). An admin's node migrates a root of an earlier release by
- * itself. Until then, its members read, write and sync, but add no people, devices, phrases or circles.
+ * Says whether a root store has the rules of this release, and so is *migrated* (weaver.md §9). A *root* is a store
+ * without a parent, which holds the members. An admin's node migrates an older root by itself. Until then, the members
+ * read, write and sync, but add no people, devices or recovery phrases. Neither do they add *circles*, the parts of a
+ * team with encryption keys of their own.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, LatticeError, reason } from "@lattice/model";
@@ -9,11 +11,13 @@ export const NOT_MIGRATED = reason`an admin must open this store with the new La
 
 export function assertMigrated(root: Store): void {
   if (isMigrated(root)) return;
-  // If this node is such an admin, the user needs to hear what holds its migration back.
+  // If this node is such an admin, the user needs to hear what holds its migration back. The `gate` throws that, if it
+  // blocks this node's writes.
   if (root.roster.can(root.author, "admin")) root.gate.assert("system-write");
   throw new LatticeError("failed-precondition", NOT_MIGRATED);
 }
 
 export function isMigrated({ system }: Store): boolean {
+  // *Tickets* are today's kind of invite. They come with the newest rules, so they show that a store has those.
   return system.hasTickets();
 }

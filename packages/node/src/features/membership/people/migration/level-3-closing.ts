@@ -1,10 +1,13 @@
 /**
- * Makes the revocation that closes an invite of level 3 (people.md §6).
+ * Makes the *closing* of an invite from an earlier release: the revocation that ends it (people.md §6).
  *
- * Such an invite is a key, which everybody who has seen its token has. A *use* is a chain of that key, in which it
- * admits a newcomer and then *steps down*: it gives up its own role. The closing cuts the key at the end of one use,
- * because a second one would be a device of the first one's person. A holder can give a use any date, so this file goes
- * by the order in which writes have arrived on this node.
+ * At *level 3*, an earlier version of the protocol, an invite is a key, which everybody who has seen its token has. A
+ * *use* is a sequence, or *chain*, of that key's writes: it admits a new device, and then *steps down*, giving up its
+ * own role. Each holder can write such a chain.
+ *
+ * A revocation's *cut* names the last writes of the revoked key that still count. Those writes are its *tips*. The
+ * closing keeps only one use. If Ben and Cara both used the invite, Cara's device would otherwise count as one of
+ * Ben's. A holder can give a use any date, so this file goes by the order in which writes have arrived on this node.
  */
 import { cutTips, type Store } from "@lattice/kernel";
 import { isWithinCut, revocationOp } from "@lattice/kernel/internal";
@@ -13,7 +16,10 @@ import { CUT_TIPS_MAX, KeyKind, NONCE_BYTES, Role } from "@lattice/systemstore";
 import { systemStep, type Step } from "../key-chain.ts";
 import { writeOf } from "../write-of.ts";
 
-/** The closing keeps one use. That may be a thief's, so it also keeps the admissions of the `spared` devices. */
+/**
+ * The one use that the closing keeps may be a thief's. So it also keeps the admissions of the `spared` devices, which
+ * the caller wants to stay.
+ */
 export function level3Closing(
   root: Store,
   key: PubKey,
@@ -22,12 +28,12 @@ export function level3Closing(
   const use = keptUse(root, key);
   const admissions = spared.flatMap((device) => admissionToKeep(root, { invite: key, device }) ?? []);
   const outsideUse = admissions.filter((id) => !isWithinCut(root, id, use));
-  // A cut with more tips would be void. The use comes first, so that it is never dropped. The sort only gives the op a
-  // stable form.
+  // A cut with more tips would have no effect. The use comes first, so that it is never dropped. The sort only gives
+  // the op a stable form.
   const tips = [...use, ...outsideUse].slice(0, CUT_TIPS_MAX).sort(compareBytes);
 
-  // An invite has no role in child stores, so they need no cuts. The step cites the tips, because a cut counts only if
-  // they are parents of its intention.
+  // An invite has no role in child stores, so they need no cuts. A cut counts only if the write that carries it also
+  // has the tips as parents, so `systemStep` gets them too.
   const revocation = { member: key, role: Role.UNSPECIFIED, nonce: random.bytes(NONCE_BYTES), children: [] };
   return systemStep(revocationOp(root, revocation, tips), tips);
 }
@@ -36,8 +42,8 @@ export function level3Closing(
 function keptUse(root: Store, key: PubKey): IntentionId[] {
   const { system } = root;
   const { terms } = system.standingOf(key)!;
-  // A write counts only if all closings keep it. So a later closing repeats the choice of an earlier one, unless that
-  // has seen no use to choose. The `terms` are the key's grants, oldest first.
+  // A write counts only if all closings keep it. So a later closing repeats the choice of an earlier one, unless the
+  // earlier one kept nothing. The `terms` are the key's grants, oldest first.
   const earlierCuts = terms.flatMap(({ revocations }) => revocations.flatMap(({ cut }) => cut ?? []));
   const kept = earlierCuts.find(({ tips }) => tips.length > 0);
   if (kept !== undefined) return kept.tips as IntentionId[];
@@ -67,8 +73,8 @@ function stepDownsOf({ system }: Store, key: PubKey): IntentionId[] {
 
 /**
  * The admission of a device that has its role only from this invite. It must be the first write of its chain, because a
- * cut keeps all earlier ones too. A thief can copy the device's consent, and admit it again after admissions of its own
- * keys.
+ * cut keeps all earlier ones too. A thief can copy the device's signed consent to be admitted, admit its own keys
+ * first, and then that device again. Keeping that later admission would keep the thief's keys.
  */
 function admissionToKeep(
   root: Store,

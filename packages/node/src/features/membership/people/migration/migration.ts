@@ -1,13 +1,14 @@
 /**
  * Brings the stores of earlier releases to the form in which new stores start (weaver.md §9). Service.
  *
- * An admin's node raises the level and the schema of each store. In a root, it also withdraws the open invites that are
- * not tickets, and completes the admissions that writers have begun. Nothing records the progress: each step follows from
- * the store's state. So a crash loses nothing, admins can migrate while apart, and an old invite that arrives late is
- * withdrawn too.
+ * An admin's node raises each store's *level* and *schema*, which are its versions of the protocol and of its type. In
+ * a *root*, the store that holds the members, it also withdraws old invites, and completes the admissions that writers
+ * have begun. The schema of a store type that an app has defined is raised only once all members have reported a later
+ * version. Nothing records the progress: each step follows from the store's state. So a crash loses nothing, and admins
+ * can migrate while apart.
  *
- * The data directory may be an old copy, in which a write would fork this node's chain. So a store that others hold
- * waits for a sync, or until this node writes to it anyway.
+ * The data directory may be an old copy, which lacks some of this node's own writes. A new write would conflict with
+ * those. So a store that others hold waits for a sync, or until this node writes to it anyway. It is then *released*.
  */
 import type { Store } from "@lattice/kernel";
 import { isNewest, raiseToNewest } from "@lattice/kernel/internal";
@@ -29,9 +30,14 @@ interface MigrationOptions {
   readonly membership: Membership;
   readonly holdings: Holdings;
   readonly startup: Startup;
+  readonly upgrades: { dueSchema(store: Store): number | undefined };
   readonly logged: Logged;
 }
 
+/**
+ * The action that a store's *gate*, which decides whether the store may be used now, must allow. It is `system-write`
+ * if the user is about to change the store anyway.
+ */
 type Write = "automatic-write" | "system-write";
 
 export class Migration implements NodeFeature {
@@ -45,7 +51,7 @@ export class Migration implements NodeFeature {
     this.#options = options;
   }
 
-  /** Migrates a store and those below it for a request of the user. With `system-write`, that writes to the store anyway. */
+  /** Migrates a store and those below it at once, because a request of the user needs that. */
   async now(store: Store, action: Write): Promise<void> {
     const children = this.#options.catalog.below(store);
     for (const each of [store, ...children]) this.#released.add(each);
@@ -59,10 +65,11 @@ export class Migration implements NodeFeature {
     const seqAtOpening = ownSeq();
     const stopListening = store.listen({
       witnessed: () => {
-        // An own write that is not unsent has come from a peer, or has gone to one, whose sync follows.
+        // This waits for a new write of this node that is *unsent*: no peer has seen it. Any other write of its own has
+        // come from a peer, or has gone to one. The sync with that peer then releases the store.
         if (ownSeq() === seqAtOpening || store.history.unsent.isEmpty) return;
         stopListening();
-        // A listener must not write, because the store is still reporting its flush.
+        // A listener must not write, because the store is still reporting the last write.
         queueMicrotask(() => void this.#release(store).catch(this.#options.logged("migrate a store")));
       },
     });
@@ -73,28 +80,30 @@ export class Migration implements NodeFeature {
   }
 
   onStarted(): Promise<unknown> {
-    return Promise.all(this.#options.catalog.open().map((store) => this.#follow(store)));
+    return Promise.all(this.#options.catalog.open().map((store) => this.#migrateIfReleased(store)));
   }
 
+  /** Runs regularly, and tries failed migrations again. */
   onTick(): Promise<unknown> {
     this.#attempted = new WeakSet();
     return this.onStarted();
   }
 
+  /** A peer has turned out to hold the same writes as this node. */
   onSessionSame({ store }: SyncSession): Promise<void> {
     return this.#release(store);
   }
 
   onSystemChanged(store: Store): Promise<void> {
-    return this.#follow(store);
+    return this.#migrateIfReleased(store);
   }
 
   #release(store: Store): Promise<void> {
     this.#released.add(store);
-    return this.#follow(store);
+    return this.#migrateIfReleased(store);
   }
 
-  async #follow(store: Store): Promise<void> {
+  async #migrateIfReleased(store: Store): Promise<void> {
     const { startup, membership } = this.#options;
     if (!startup.isDone || !store.isOpen || this.#attempted.has(store)) return;
     if (this.#released.has(store) || membership.peersOf(store).length === 0)
@@ -105,12 +114,21 @@ export class Migration implements NodeFeature {
     if (!store.roster.can(store.author, "admin") || !this.#isDue(store) || !this.#mayWrite(store, action))
       return;
     this.#attempted.add(store);
-    await Promise.all([raiseToNewest(store), ...this.#dueOps(store).map((op) => store.submitSystem(op))]);
+    const schema = this.#options.upgrades.dueSchema(store);
+    await Promise.all([
+      raiseToNewest(store),
+      schema !== undefined && store.raise({ schema }),
+      ...this.#dueOps(store).map((op) => store.submitSystem(op)),
+    ]);
     if (store.isOpen && !this.#isDue(store)) this.#attempted.delete(store);
   }
 
   #isDue(store: Store): boolean {
-    return !isNewest(store) || this.#dueOps(store).length > 0;
+    return (
+      !isNewest(store) ||
+      this.#dueOps(store).length > 0 ||
+      this.#options.upgrades.dueSchema(store) !== undefined
+    );
   }
 
   #dueOps(store: Store): weaver.SystemOp["op"][] {
@@ -118,7 +136,10 @@ export class Migration implements NodeFeature {
     return [...oldInviteWithdrawals(store, this.#options.clock.now()), ...redeemedAdmissions(store)];
   }
 
-  /** The creator of a draft raises it. A child that has not arrived yet may be migrated already. */
+  /**
+   * A *draft* is a store that is still being created, and its creator raises it. A child store that `isBehind` still
+   * lacks the writes of its peers, who may have migrated it already.
+   */
   #mayWrite(store: Store, action: Write): boolean {
     const { catalog, holdings } = this.#options;
     const { gate } = store;

@@ -1,6 +1,10 @@
 /**
- * Ends the invites that are not tickets (people.md §6). A raise of the level leaves them usable, and everybody who has
- * seen one can outrank or replace its user.
+ * Withdraws the open invites of earlier releases when a store is migrated, and tells its admins (people.md §6). An
+ * admin's node *migrates* a store of an earlier release by giving it today's rules. To *withdraw* an invite makes
+ * members refuse it from now on.
+ *
+ * Today's invites are *tickets*, which can only admit others. An older invite would stay usable after the migration.
+ * Anybody who has seen it could then remove its user, or take their place.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, compareBytes, hlcToMs, idTimestamp, type PubKey, type Reason } from "@lattice/model";
@@ -9,7 +13,7 @@ import { INVITE_DEFAULT_MS, LEVEL_BASE, TICKET_LEVEL, type InviteState } from "@
 import { conditionOf } from "../../../../stores/invite-condition.ts";
 import { isForDevice } from "../key-invites.ts";
 
-/** A withdrawal cuts nothing, so a newcomer that another member has let in meanwhile stays. */
+/** A withdrawal undoes no admission, so somebody that another member has let in meanwhile stays. */
 export function oldInviteWithdrawals({ system }: Store, nowMs: number): weaver.SystemOp["op"][] {
   return system
     .invites()
@@ -17,23 +21,28 @@ export function oldInviteWithdrawals({ system }: Store, nowMs: number): weaver.S
     .map(({ secretHash }) => ({ oneofKind: "uninvite", uninvite: { secretHash } }));
 }
 
-/** Tells an admin of these withdrawals: for a week, until the invites would have expired, or until there is a new one for a person. */
+/**
+ * Advises an admin to invite again. The advice ends after a week, when the withdrawn invites expire, or when there is a
+ * new invite for a person.
+ */
 export function inviteAgain({ system, roster, author }: Store, nowMs: number): Reason[] {
   const invites = system.invites();
   const unused = invites.filter(
     (invite) => !isTicket(invite) && conditionOf(invite, nowMs) === "revoked" && invite.expiresMs > nowMs,
   );
+  // The op that raises the *level*, the store's version of the protocol, has it as a schema above `LEVEL_BASE`.
   const raise = system.raises().find(({ schema }) => schema >= LEVEL_BASE + TICKET_LEVEL);
   if (unused.length === 0 || raise === undefined || !roster.can(author, "admin")) return [];
 
-  // The user has made the withdrawals before the raise, and knows of those before the latest ticket.
+  // `raise` is the op that has migrated the store. Withdrawals before it are the user's own, and need no advice.
+  // Neither do those before the latest ticket, because somebody has invited again since.
   const tickets = invites
     .filter((invite) => isTicket(invite) && !isForDevice(system, invite))
     .flatMap(({ key }) => system.admissionOf(key as PubKey) ?? []);
-  const known = [raise.id, ...tickets].reduce((a, b) => (compareBytes(a, b) > 0 ? a : b));
+  const knownUntilId = [raise.id, ...tickets].reduce((a, b) => (compareBytes(a, b) > 0 ? a : b));
   const withdrawn = new Set<string>();
   for (const { id, op } of system.ops()) {
-    const isNews = compareBytes(id, known) > 0 && nowMs - hlcToMs(idTimestamp(id)) < INVITE_DEFAULT_MS;
+    const isNews = compareBytes(id, knownUntilId) > 0 && nowMs - hlcToMs(idTimestamp(id)) < INVITE_DEFAULT_MS;
     if (isNews && op.op.oneofKind === "uninvite") withdrawn.add(bytesKey(op.op.uninvite.secretHash));
   }
   const count = unused.filter(({ secretHash }) => withdrawn.has(bytesKey(secretHash))).length;

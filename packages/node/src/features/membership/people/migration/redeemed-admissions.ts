@@ -1,6 +1,7 @@
 /**
- * Completes the admissions that writers have begun. Below level 3, a writer could let a newcomer in with a `Redeem` op,
- * but only as a reader. An admin's node then grants the role of the invite.
+ * Completes the admissions that writers have begun in a store of an earlier release. There, a writer could let the
+ * holder of an invite in with a `Redeem` op, but only as a reader. An admin's node grants the role of the invite when
+ * it *migrates* the store, that is, gives it today's rules. The `root` is the store that holds the members.
  */
 import type { Store } from "@lattice/kernel";
 import { defined, equalBytes, hlcToMs, idTimestamp, type IntentionId, type PubKey } from "@lattice/model";
@@ -25,9 +26,11 @@ export function redeemedAdmissions(root: Store): weaver.SystemOp["op"][] {
 function isDue({ system, roster }: Store, invite: InviteState): boolean {
   const member = invite.usedBy as PubKey;
   // A redeemed invite is for a reader or a writer, because only admins admit admins. A reader needs no further grant.
+  // An invite with a `key` is of a newer kind, which is not redeemed.
   if (invite.key !== undefined || invite.role !== Role.WRITER || invite.revoked) return false;
   if (member.length === 0 || roster.roleOf(member) !== Role.READER) return false;
 
+  // The `terms` are the member's grants of a role, oldest first. The first must be the `Redeem` of this invite.
   const { terms, revocations } = defined(system.standingOf(member), "a reader has a standing");
   const grantId = defined(terms[0], "a member has a grant").id as IntentionId;
   const op = system.op(grantId)?.op?.op;

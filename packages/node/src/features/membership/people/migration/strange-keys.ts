@@ -1,10 +1,14 @@
 /**
  * Warns of keys that an outsider may have put into a person (people.md §6).
  *
- * At level 3 of the protocol, an invite is a key, and becomes the first key of the person who joins with it. So
+ * A *person* is the group of keys of one user: devices, and the *recovery keys* that a phrase opens. At *level 3*, an
+ * earlier version of the protocol, an invite is a key, and becomes the first key of the person who joins with it. So
  * everybody who has seen the token can admit keys to that person. Level 4 closes that hole, but existing logs must give
- * the same members as before. So such keys count, and nodes can only warn. `People` shows the warnings among a store's
- * findings. A key's `terms` are those of its grants that count, the oldest first.
+ * the same members as before. So such keys count, and nodes can only warn. `People` shows the warnings in the status of
+ * a *root*, the store that holds the members.
+ *
+ * A *grant* is an op that gives a key a role. A revocation's *cut* names the last writes of the revoked key that still
+ * count. Any later write is *cut*. A key's `terms` are those of its grants that count, the oldest first.
  */
 import type { Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
@@ -44,14 +48,14 @@ export function strangeKeys(root: Store): Reason[] {
 
 /**
  * Whether an invite has admitted this recovery key without a device. An honest newcomer admits both in one go: the
- * device follows the recovery key directly in the invite's chain, and one tick later.
+ * device follows the recovery key directly among the invite's writes, and is dated one tick of the clock later.
  */
 function isPlantedPhrase(root: Store, key: PubKey): boolean {
   const { system } = root;
   const grant = defined(system.standingOf(key)?.terms[0], "a present recovery key has a grant");
   const invite = level3InviteOf(system, key);
-  // Only a grant from the invite itself is suspect. If the invite's grant is cut, `grant` is a later one by another
-  // key.
+  // Only a grant from the invite itself is suspect. If the grant from the invite is cut, `grant` is a later one by
+  // another key.
   if (invite === undefined || !equalBytes(grant.by, invite)) return false;
 
   const followsGrant = (term: weaver.Term): boolean => {
@@ -98,8 +102,7 @@ function isPlantedDevice(root: Store, key: PubKey): boolean {
 }
 
 /**
- * The invite that has first admitted the key. Undefined if that was another kind of key, or an invite of level 4, which
- * is a ticket.
+ * The invite that has first admitted the key. Undefined if that was a *ticket*, today's kind of invite, or no invite.
  */
 function level3InviteOf(system: SystemState, key: PubKey): PubKey | undefined {
   const author = system.op(system.admissionOf(key)!)?.author as PubKey | undefined;

@@ -2,9 +2,9 @@
  * The cryptography of recovery phrases (people.md §4).
  *
  * A phrase is twelve words of BIP 39, from which a key pair follows. A node keeps only the public half, the
- * `phraseKey`. In each store, a person has a *recovery key* with a random seed. The log holds that seed in a *box*,
- * which is sealed for the phrase key and bound to that store. So a node can make recovery keys at any time, but can use
- * one only with the phrase.
+ * `phraseKey`. In each store, a person has a *recovery key*, which admits their new devices. Its *seed*, the private
+ * half, is random. The log holds that seed in a *box*, which is *sealed*: encrypted for the phrase key, and bound to
+ * that store. So a node can make recovery keys at any time, but can use one only with the phrase.
  *
  * A phrase is a secret, so no error repeats a word that was typed. An error suggests at most one word, for one that is
  * mistyped.
@@ -13,6 +13,7 @@ import { deriveKeyPair, open, seal, type KeyPair } from "@lattice/keyring/hpke";
 import {
   coded,
   concatBytes,
+  equalBytes,
   LatticeError,
   nearest,
   SEED_BYTES,
@@ -81,8 +82,9 @@ function wordsOf(text: string): string[] {
 }
 
 /**
- * Makes a recovery key, and a function that seals its seed. The box is bound to the genesis hash, which does not exist
- * yet if this key is to sign the genesis. Only an account gives a `seed`, since it derives its key from the phrase.
+ * Makes a recovery key, and a function that seals its seed. The box is bound to the hash of the *genesis*, the store's
+ * first write. That does not exist yet if this key is to sign it, so sealing is a separate step. Only an *account*, a
+ * person's private store, gives a `seed`, since it derives its key from the phrase.
  */
 export function newRecoveryKey(
   phraseKey: Uint8Array,
@@ -103,6 +105,16 @@ export function newRecoveryKey(
 export function openBox(keys: KeyPair, sealed: Uint8Array, genesisHash: Hash): Signer | undefined {
   const seed = seedInBox(keys, sealed, genesisHash);
   return seed && signerFromSeed(seed);
+}
+
+/** Like `openBox`, for the box of a known key. Anybody can seal a box for a phrase, so its seed must be that key's. */
+export function openKey(
+  keys: KeyPair,
+  { key, sealed }: Readonly<Record<"key" | "sealed", Uint8Array>>,
+  genesisHash: Hash,
+): Signer | undefined {
+  const signer = openBox(keys, sealed, genesisHash);
+  return signer && equalBytes(signer.publicKey, key) ? signer : undefined;
 }
 
 export function seedInBox(keys: KeyPair, sealed: Uint8Array, genesisHash: Hash): Uint8Array | undefined {

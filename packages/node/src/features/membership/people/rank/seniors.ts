@@ -1,19 +1,23 @@
 /**
  * Finds who can remove some keys of a root store, so that advice names only a step that works (people.md §2).
  *
- * A key can revoke only those that it outranks. The role of an admin is therefore not enough, and nobody at all
- * outranks the first owner. A *senior* of some keys outranks all of them.
+ * A *root* is a store without a parent, which holds the members. A key *outranks* the keys that it may revoke. Those
+ * are the younger keys of its own person and, for an admin or owner, all with a lower role, or with the same role from
+ * a later grant. Being an admin is therefore not always enough, and nobody at all outranks the first owner. A *senior*
+ * of some keys outranks all of them.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, equalBytes, joinReasons, reason, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
+import type { RootView } from "../root-view.ts";
 
 /** The last resort against a key that has no senior. */
 export const COPY_WITHOUT = reason`for a team without it, ${advice("copy-store", "copy the store")}`;
 
 export interface Removable {
+  /** The keys to remove. */
   readonly targets: readonly PubKey[];
-  /** The recovery keys of this node's person with which the user can no longer act. */
+  /** The keys of those recovery phrases of this node's person that the user has lost. */
   readonly lostPhrases?: readonly PubKey[];
 }
 
@@ -25,14 +29,14 @@ export function removalAdvice(root: Store, removable: Removable, removal: Reason
 }
 
 /** Whether this node can remove the keys, by itself or with a phrase of its person. */
-export function mayRemove(root: Store, { targets, lostPhrases = [] }: Removable): boolean {
+export function mayRemove(root: RootView, { targets, lostPhrases = [] }: Removable): boolean {
   const isUsable = (phrase: PubKey): boolean => !lostPhrases.some((lost) => equalBytes(lost, phrase));
   const signers = [root.author, ...root.system.recoveryKeysOf(root.author).filter(isUsable)];
   return signers.some((key) => isSenior(root, key, targets));
 }
 
 /** Whether this node could remove the keys with a lost phrase, and in no other way. */
-export function needsLostPhrase(root: Store, removable: Removable): boolean {
+export function needsLostPhrase(root: RootView, removable: Removable): boolean {
   return !mayRemove(root, removable) && mayRemove(root, { targets: removable.targets });
 }
 
@@ -60,6 +64,6 @@ export function turnToSeniors(root: Store, targets: readonly PubKey[]): Reason |
   return steps.length > 0 ? joinReasons(steps, ", or ") : undefined;
 }
 
-function isSenior({ roster }: Store, key: PubKey, targets: readonly PubKey[]): boolean {
+function isSenior({ roster }: RootView, key: PubKey, targets: readonly PubKey[]): boolean {
   return targets.every((target) => roster.mayRevoke(key, target));
 }

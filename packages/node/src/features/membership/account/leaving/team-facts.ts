@@ -1,0 +1,38 @@
+/** Reads what the rules of leaving need to know about a team, from the account's list and this device's copy. */
+import type { Store } from "@lattice/kernel";
+import { equalBytes, type Hash, type PubKey } from "@lattice/model";
+import { includesBytes } from "../../members/key-checks.ts";
+import { presentKeys } from "../../people/grants.ts";
+import { usableRecoveryKeys } from "../move/former-phrases.ts";
+import type { OwnAccount } from "../own-account.ts";
+import { usableCopyOf } from "../teams/team-copies.ts";
+import type { TeamFacts } from "./leaving-rules.ts";
+
+export function teamFacts(own: OwnAccount, genesisHash: Hash): TeamFacts {
+  const { departures } = own.ports;
+  const listed = own.listed({ genesisHash });
+  const root = own.storeOf(genesisHash);
+  return {
+    listing: listed === undefined ? "none" : listed.isGone ? "gone" : "present",
+    hasUsableCopy: listed !== undefined && usableCopyOf(own, listed) !== undefined,
+    isActive: root !== undefined && own.isActive(root),
+    isOutside: root !== undefined && departures.isOutside(root),
+    isHandedOver: root !== undefined && departures.isHandedOver(root),
+    hasRecoveryKey: root?.system.recoveryKeyOf(root.author) !== undefined,
+    otherKeys: root === undefined ? [] : kindsOfOtherKeys(own, root),
+  };
+}
+
+function kindsOfOtherKeys({ notes }: OwnAccount, root: Store): TeamFacts["otherKeys"] {
+  // These are the keys that the account's phrase can sign for, directly or through a former phrase that it opens.
+  const usable = usableRecoveryKeys(notes, root);
+  return otherKeysIn(root).map((key) => {
+    if (root.system.isMember(key)) return "device";
+    return includesBytes(usable, key) ? "phrase" : "lost-phrase";
+  });
+}
+
+/** The present keys of this node's person, except the node's own. Each is a device's or a recovery phrase's. */
+export function otherKeysIn({ system, author }: Store): PubKey[] {
+  return presentKeys(system, author).filter((key) => !equalBytes(key, author));
+}
