@@ -1,19 +1,6 @@
-import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Plugin } from "esbuild";
 import { root } from "../run.ts";
 import { bundle } from "./bundle.ts";
-import { withoutErrorTexts } from "./without-error-texts.ts";
-
-/** The worker shows no errors, and must stay small. */
-const shortErrors: Plugin = {
-  name: "short-errors",
-  setup(bundler) {
-    bundler.onLoad({ filter: /@noble[/\\].*\.js$/ }, ({ path }) => ({
-      contents: withoutErrorTexts(readFileSync(path, "utf8")),
-    }));
-  },
-};
 
 /** Writes the service worker's code for notices into `dist` of `@lattice/vite`, as a classic script. Returns its packages. */
 export async function bundleNoticeWorker(dist: string): Promise<readonly string[]> {
@@ -28,7 +15,6 @@ export async function bundleNoticeWorker(dist: string): Promise<readonly string[
       splitting: false,
       sourcemap: false,
       minify: true,
-      plugins: [shortErrors],
     },
   });
   return packages;

@@ -1,21 +1,15 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { BuildOptions, Plugin } from "esbuild";
+import type { BuildOptions } from "esbuild";
 import { bundle, sharedProtobuf, type Bundled, type BundleOptions } from "./bundle.ts";
-import { directNamespaces } from "./direct-namespaces.ts";
-import { shortenedNames } from "./internal-methods.ts";
 import { lazyCode } from "./lazy-code.ts";
 import { narrowBarrels } from "./narrow-barrels.ts";
-import { slimPage } from "./slim-page.ts";
-import { slimProtobuf } from "./slim-protobuf.ts";
 
 const ENTRIES = ["index", "device", "worker"];
 const INSPECTOR = "@lattice/inspector";
 
 interface PageOptions extends Partial<BundleOptions> {
   readonly outdir: string;
-  /** For entries whose users seldom bring generated messages. By default, the runtime of protobuf stays a dependency, which those share. */
-  readonly hasOwnProtobuf?: boolean;
 }
 
 /**
@@ -26,19 +20,16 @@ const SYMBOLS = ["dispose", "asyncDispose"]
   .map((name) => `Symbol.${name} ??= Symbol.for("Symbol.${name}");`)
   .join(" ");
 
-/** Bundles `@lattice/browser`, or entries on top of it. */
+/**
+ * Bundles `@lattice/browser`, or entries on top of it. The plugins only decide which file gets which code. They change none
+ * of it, so a page runs the same code as the tests in Node.
+ */
 export async function bundlePage(options: PageOptions): Promise<Bundled> {
   // As one more entry, the inspector's handlers would leave code in the chunks that every page loads.
   const outdir = join(options.outdir, "inspected");
-  const inspected = await bundleWith(
-    { conditions: [INSPECTOR] },
-    { ...options, outdir, hasOwnProtobuf: false },
-  );
-  // The twin serves development, so it stays as it was written. It has all inputs of the plain bundle, and more.
-  const plain = await bundleWith(
-    { minifySyntax: true, mangleProps: shortenedNames(inspected.inputs) },
-    options,
-  );
+  const inspected = await bundleWith({ conditions: [INSPECTOR] }, { ...options, outdir });
+  // The twin serves development, so only the plain bundle is minified.
+  const plain = await bundleWith({ minifySyntax: true }, options);
   return { ...plain, packages: [...plain.packages, ...inspected.packages] };
 }
 
@@ -48,8 +39,7 @@ export function inspectedEntry(path: string): Record<string, string> {
 }
 
 async function bundleWith(variant: BuildOptions, options: PageOptions): Promise<Bundled> {
-  const { outdir, external = [], hasOwnProtobuf = false } = options;
-  const protobuf: Plugin = hasOwnProtobuf ? slimProtobuf : sharedProtobuf;
+  const { outdir, external = [] } = options;
   const bundled = await bundle({
     name: "@lattice/browser",
     entries: Object.fromEntries(
@@ -63,7 +53,7 @@ async function bundleWith(variant: BuildOptions, options: PageOptions): Promise<
       target: "es2022",
       ...variant,
       banner: { js: SYMBOLS },
-      plugins: [lazyCode, narrowBarrels, slimPage, directNamespaces, protobuf],
+      plugins: [lazyCode, narrowBarrels, sharedProtobuf],
     },
   });
   for (const file of globSync("*.js", { cwd: outdir })) dropBareImports(join(outdir, file));

@@ -1,5 +1,4 @@
 /** Bundles code for Node, with all packages that it needs except for their native code. */
-import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { build, type BuildOptions, type Plugin } from "esbuild";
 import { root } from "../run.ts";
@@ -30,8 +29,6 @@ export interface Bundled {
   /** Paths of the files that were written. */
   readonly files: readonly string[];
   readonly bytes: number;
-  /** Paths of the files that were read, relative to the repository. */
-  readonly inputs: readonly string[];
   /** Folders of the included packages, relative to the repository. Their licences must be published too. */
   readonly packages: readonly string[];
 }
@@ -67,10 +64,6 @@ export async function bundle(options: BundleOptions): Promise<Bundled> {
   return {
     files: outputs.map(([path]) => resolve(root, path)),
     bytes: outputs.reduce((sum, [path, { bytes }]) => sum + (path.endsWith(".js") ? bytes : 0), 0),
-    // Plugins add modules that are not files, and queries to the paths of some that are.
-    inputs: Object.keys(metafile.inputs)
-      .map((path) => path.replace(/\?.*/, ""))
-      .filter((path) => existsSync(resolve(root, path))),
     packages: bundledPackages(Object.keys(metafile.inputs)),
   };
 }

@@ -10,12 +10,14 @@ const EXIT_USAGE = 2;
 const MESSAGE_LENGTH_MAX = 2_000;
 /** Base32 that is neither a word nor hex. */
 const TOKEN_LINE = /\b(?=[a-z]*[2-7])(?=[a-f2-7]*[g-z])[a-z2-7]{32,}\b/gi;
+/** The rest of a database's URL, which has its password. Advice shows the form of such a URL with the word USER. */
+const DATABASE_URL = /(?<=\bpostgres(?:ql)?:\/\/)(?!USER:PASSWORD@)[^\s"]+/g;
 
 /** The command line is invalid. No request was sent. */
 export class UsageError extends LatticeError {
   constructor(message: string, usage?: string) {
     const stop = message.endsWith("?") ? "" : ";";
-    const text = shortened(hideSecrets(message));
+    const text = shortened(hideSecrets(message).replace(DATABASE_URL, "…"));
     super("invalid-argument", usage === undefined ? text : `${text}${stop} usage: ${usage}`);
   }
 }

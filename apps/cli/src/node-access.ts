@@ -50,6 +50,8 @@ export interface WebSettings {
   /** Whether the port is only the default. If so, the node also starts if the port is in use. */
   readonly isOptional: boolean;
   readonly remote?: RemoteSettings;
+  /** Has the built page. Default: the one beside the built command. */
+  readonly pageDirectory?: string;
 }
 
 /** See `WebOptions` of the runtime. */
@@ -112,7 +114,7 @@ export const systemNodeAccess: NodeAccess = {
       ...(tracing === undefined ? {} : { tracing }),
       ...(web === undefined
         ? {}
-        : { web: { ...web, pageDirectory, linkCommand: linkCommand(options.dataDirectory) } }),
+        : { web: { pageDirectory, ...web, linkCommand: linkCommand(options.dataDirectory) } }),
       ...(clusters === undefined ? {} : { clusters }),
     };
     const node = await open(all, onNetworkFailure);

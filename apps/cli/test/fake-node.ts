@@ -31,6 +31,7 @@ export class FakeNode {
   isRunning = true;
   closeCount = 0;
   upgradeCount = 0;
+  hasAcceptedChanges = false;
   eraseFailure: Error | undefined;
   eraseWarnings: string[] = [];
   name = "";
@@ -322,10 +323,11 @@ export class FakeNode {
       }),
       sync: async () => ({ peers: this.synced.map((each) => daemon.PeerSync.create(each)) }),
       verify: async () => ({ intentionCount: 4n, stateDigest: id(1), rebuiltDigest: id(1) }),
-      upgrade: async ({ dryRun }: daemon.UpgradeStoreRequest) => {
+      upgrade: async ({ dryRun, acceptChanges }: daemon.UpgradeStoreRequest) => {
         const waiting = daemon.MemberReadiness_Readiness.WAITING;
         const members = [{ peer: author, name: "alice", readiness: waiting }];
         if (!dryRun) this.upgradeCount++;
+        this.hasAcceptedChanges ||= !dryRun && acceptChanges === true;
         return { schemaFrom: 1, schemaTo: 2, members };
       },
       rebuild: async () => ({ intentionCount: 4n, stateDigest: id(1) }),

@@ -96,6 +96,9 @@ describe("a single command", () => {
     expect(node.upgradeCount).toBe(0);
     expect((await run(["store", "upgrade", "--yes"], { node })).out).toBe(dry.out);
     expect(node.upgradeCount).toBe(1);
+    expect(node.hasAcceptedChanges).toBe(false);
+    await run(["store", "upgrade", "--accept-changes", "--yes"], { node });
+    expect(node.hasAcceptedChanges).toBe(true);
   });
 
   test("can read a value from stdin and print it unchanged", async () => {

@@ -4,7 +4,7 @@ import { build } from "vite";
 /** Builds the template into a folder, with the packages of this repository. `root` may be a copy below this package. */
 export async function buildTemplate(
   outDir: string,
-  { root = join(import.meta.dirname, "../template"), base = "/" } = {},
+  { root = join(import.meta.dirname, "../template") } = {},
 ): Promise<void> {
   // Vitest has set it to "test", which gives React's build for development.
   const before = process.env["NODE_ENV"];
@@ -12,7 +12,6 @@ export async function buildTemplate(
   try {
     await build({
       root,
-      base,
       configLoader: "native",
       logLevel: "error",
       build: { outDir, emptyOutDir: true, reportCompressedSize: false },

@@ -48,13 +48,13 @@ export function clientOptions(
   const timeout = args.value("timeout");
   return {
     endpoints,
-    tls: tlsOf(args),
+    tls: tlsOf(args, endpointsOf(context, args)),
     user: userOf(context, args),
     timeoutMs: timeout === undefined ? undefined : parseDurationMs(timeout),
   };
 }
 
-export function endpointsOf({ session }: Context, args: CommandArguments): readonly string[] {
+function endpointsOf({ session }: Context, args: CommandArguments): readonly string[] {
   const text = args.value("endpoints") ?? session.options.env["LATTICE_ENDPOINTS"] ?? "";
   const endpoints = listOf(text);
   return endpoints.length === 0 ? [ENDPOINT_DEFAULT] : endpoints;
@@ -84,12 +84,20 @@ export function readNamed(path: string, origin: string): Uint8Array {
   }
 }
 
-/** `prefix` precedes the names of the flags. */
-export function tlsOf(args: CommandArguments, prefix = ""): ClientTls | undefined {
+/** `endpoints` are those that the user has named. `prefix` precedes the names of the flags. */
+export function tlsOf(
+  args: CommandArguments,
+  endpoints: readonly string[],
+  prefix = "",
+): ClientTls | undefined {
   const [ca, cert, key] = ["cacert", "cert", "key"].map((flag) => readPem(args, prefix + flag));
   if ((cert === undefined) !== (key === undefined))
     throw new UsageError(`use --${prefix}cert and --${prefix}key together`);
-  return ca === undefined && cert === undefined ? undefined : { ca, cert, key };
+  if (ca === undefined && cert === undefined) return undefined;
+  const plain = endpoints.find((endpoint) => endpoint.startsWith("http://"));
+  if (plain === undefined) return { ca, cert, key };
+  const flag = `--${prefix}${ca === undefined ? "cert" : "cacert"}`;
+  throw new UsageError(`${flag} would have no effect at ${plain}: write https://, or remove the flag`);
 }
 
 function userOf({ session }: Context, args: CommandArguments) {

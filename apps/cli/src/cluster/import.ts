@@ -41,7 +41,7 @@ function importOptions(context: Context, args: CommandArguments): ImportOptions 
   const target = clientOptions(context, args);
   const user = userOfWord(args.value("from-user") ?? context.session.options.env["LATTICE_FROM_USER"]);
   return {
-    source: { endpoints, user, tls: tlsOf(args, "from-"), timeoutMs: target.timeoutMs },
+    source: { endpoints, user, tls: tlsOf(args, endpoints, "from-"), timeoutMs: target.timeoutMs },
     target,
     switches: args.has("switch"),
     skipsHashCheck: args.has("skip-hash-check"),

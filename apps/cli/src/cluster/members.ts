@@ -25,7 +25,8 @@ export function list(context: Context, args: CommandArguments): Promise<void> {
 
 export function add(context: Context, args: CommandArguments): Promise<void> {
   return withCluster(context, args, async ({ client, options }) => {
-    const request = { peerURLs: [urlOf(args.text("peer"))], isLearner: args.has("learner") };
+    const url = await urlOf(args.text("peer"), client, options.signal);
+    const request = { peerURLs: [url], isLearner: args.has("learner") };
     const response = await client.cluster.memberAdd(request, options);
     showMessage(context.output, etcdserverpb.MemberAddResponse, response, () => [
       idText(response.member!.id),
@@ -35,7 +36,7 @@ export function add(context: Context, args: CommandArguments): Promise<void> {
       .flatMap(({ peerURLs }) => peerURLs);
     const join = others.map((url) => url.replace(/^\w+:\/\//, "")).join(",");
     context.output.note(
-      `start it with: lattice cluster start --name … --data … --peer ${args.text("peer")} --join ${join}`,
+      `start it with: lattice cluster start --name … --data … --peer ${url} --join ${join}`,
     );
   });
 }
@@ -59,7 +60,7 @@ export function remove(context: Context, args: CommandArguments): Promise<void> 
 export function update(context: Context, args: CommandArguments): Promise<void> {
   return withCluster(context, args, async (call) => {
     const id = await findMember(call, args.text("member"));
-    const peerURLs = [urlOf(args.text("peer"))];
+    const peerURLs = [await urlOf(args.text("peer"), call.client, call.options.signal)];
     const response = await call.client.cluster.memberUpdate({ id, peerURLs }, call.options);
     showMessage(context.output, etcdserverpb.MemberUpdateResponse, response, () => []);
   });
@@ -124,6 +125,9 @@ function memberLines(members: readonly Member[]): string[] {
   return alignRows([["ID", "NAME", "PEERS", "CLIENTS"], ...rows]);
 }
 
-function urlOf(address: string): string {
-  return address.includes("://") ? address : `http://${address}`;
+/** Without a scheme, an address uses TLS if a member does. The others would otherwise connect to it in plain text. */
+async function urlOf(address: string, client: ClusterClient, signal: AbortSignal): Promise<string> {
+  if (address.includes("://")) return address;
+  const urls = (await membersOf(client, signal)).flatMap(({ peerURLs }) => peerURLs);
+  return `${urls.some((url) => url.startsWith("https:")) ? "https" : "http"}://${address}`;
 }

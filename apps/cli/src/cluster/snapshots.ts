@@ -1,64 +1,53 @@
 /** Saves the data of a cluster to a file, and creates a new cluster from it. */
-import { writeFileSync } from "node:fs";
-import { rm } from "node:fs/promises";
-import { dirname } from "node:path";
 import { TrailingChecksum } from "@lattice/cluster/client";
-import { counted } from "@lattice/model";
-import { system } from "@lattice/system";
+import { counted, LatticeError } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
-import { openSecretFile, writeError } from "../written-files.ts";
+import { writeOutput } from "../transfer/write-output.ts";
 import { withCluster, type ClusterCall } from "./client.ts";
+import { clusterError } from "./errors.ts";
 import { restoreOptions } from "./restore-options.ts";
 
 export function save(context: Context, args: CommandArguments): Promise<void> {
   const path = args.text("file");
   return withCluster(context, args, async (call) => {
-    const part = `${path}.part`;
-    try {
-      const bytes = await receive(context, call, part);
-      system.rename(part, path);
-      system.sync(dirname(path));
-      if (context.output.json) context.output.document({ file: path, size: bytes });
-      else context.output.line(`${path}  ${bytes} bytes`);
-    } catch (error) {
-      await rm(part, { force: true });
-      throw writeError(path, error);
-    }
-    await warnIfLeaderless(context, call);
+    if (!args.has("serializable")) await requireLatestWrites(call);
+    const end = new TrailingChecksum();
+    // Scheduled backups save to the same path each time.
+    await writeOutput(context, { path, mayReplace: true }, receive(context, call, end));
+    if (path === "-") return;
+    if (context.output.json) context.output.document({ file: path, size: end.bytes });
+    else context.output.line(`${path}  ${end.bytes} bytes`);
   });
 }
 
-async function warnIfLeaderless({ output }: Context, { client, options }: ClusterCall): Promise<void> {
-  // The file is complete, so a failure here must not fail the command.
-  const status = await client.maintenance.status({}, options).catch(() => undefined);
-  if (status?.leader === 0n)
-    output.warn("the member has no leader, so the snapshot may lack the latest writes");
+/** After a linearizable read, the client is at a member that has applied every acknowledged write, and it stays there. */
+async function requireLatestWrites({ client, options }: ClusterCall): Promise<void> {
+  try {
+    await client.cluster.memberList({ linearizable: true }, options);
+  } catch (cause) {
+    const { code, message } = clusterError(cause);
+    if (code !== "unavailable" && code !== "timeout") throw cause;
+    const advice = "to save a member that may lack the latest writes, add --serializable";
+    throw new LatticeError(code, `nothing was saved: ${message}; ${advice}`, { cause });
+  }
 }
 
-async function receive(
+/** Throws after the last part if the checksum is wrong. */
+async function* receive(
   { session, progress }: Context,
   { client, options }: ClusterCall,
-  path: string,
-): Promise<number> {
-  const file = await openSecretFile(path, "w");
-  try {
-    const end = new TrailingChecksum();
-    for await (const { blob } of client.maintenance.snapshot({}, options)) {
-      // Each message is garbage as soon as it is written, so a small heap is enough. Tuning it must wait until all code
-      // is loaded.
-      if (end.bytes === 0) session.options.keepHeapSmall?.();
-      // The command has nothing else to do, and a write in another thread costs more.
-      writeFileSync(file.fd, blob);
-      end.add(blob);
-      progress(`cluster snapshot save: ${counted(end.bytes, "byte")}`);
-    }
-    end.check();
-    await file.sync();
-    return end.bytes;
-  } finally {
-    await file.close();
+  end: TrailingChecksum,
+): AsyncGenerator<Uint8Array> {
+  for await (const { blob } of client.maintenance.snapshot({}, options)) {
+    // Each message is garbage as soon as it is written, so a small heap is enough. Tuning it must wait until all code
+    // is loaded.
+    if (end.bytes === 0) session.options.keepHeapSmall?.();
+    yield blob;
+    end.add(blob);
+    progress(`cluster snapshot save: ${counted(end.bytes, "byte")}`);
   }
+  end.check();
 }
 
 export async function restore(context: Context, args: CommandArguments): Promise<void> {

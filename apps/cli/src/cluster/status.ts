@@ -1,5 +1,5 @@
 /** Implements `cluster status` and `cluster alarm`. It asks each member directly. */
-import type { ClusterClient } from "@lattice/cluster/client";
+import { mayLogInAt, type ClusterClient } from "@lattice/cluster/client";
 import { etcdErrorName, etcdserverpb } from "@lattice/etcd-proto";
 import { LatticeError, sizeText } from "@lattice/model";
 import type { CommandArguments } from "../commands/command.ts";
@@ -7,7 +7,7 @@ import type { Context } from "../line/context.ts";
 import type { Json } from "../fields/json.ts";
 import { alignRows } from "../print/table.ts";
 import { escapeText } from "../print/text.ts";
-import { endpointsOf, openClient, withCluster, type ClusterCall } from "./client.ts";
+import { clientOptions, openClient, withCluster, type ClusterCall } from "./client.ts";
 import { clusterError } from "./errors.ts";
 import { showMessage } from "./keys.ts";
 import { versionLine, type MemberVersions } from "./version-line.ts";
@@ -29,9 +29,12 @@ export async function askMembers(
   args: CommandArguments,
   call: ClusterCall,
 ): Promise<AskedMember[]> {
-  const given = endpointsOf(context, args);
+  const given = clientOptions(context, args);
   const members = await knownMembers(call);
-  const endpoints = [...new Set([...given, ...members.flatMap(({ clientURLs }) => clientURLs)])];
+  const reported = members
+    .flatMap(({ clientURLs }) => clientURLs)
+    .filter((url) => given.user === undefined || mayLogInAt(url, given));
+  const endpoints = [...new Set([...given.endpoints, ...reported])];
   const asked = await Promise.all(endpoints.map((endpoint) => askOne(context, args, endpoint)));
   const answers = asked.filter((each) => each !== undefined);
   return members.map((member) => {

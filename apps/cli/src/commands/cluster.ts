@@ -247,7 +247,10 @@ export const clusterCommands: readonly Command[] = [
     group: "cluster",
     summary: "Save the data of the cluster to a file",
     positionals: [{ name: "file" }],
-    flags: CLIENT_FLAGS,
+    flags: [
+      { name: "serializable", help: "save this member alone, even without a leader; may be outdated" },
+      ...CLIENT_FLAGS,
+    ],
     run: async (context, args) => (await import("../cluster/snapshots.ts")).save(context, args),
   },
   {

@@ -20,7 +20,7 @@ export const transferCommands: readonly Command[] = [
     path: ["store", "export"],
     json: { text: '{"file", "format", "total_count", "bytes"}, and "missing" if it lacks something' },
     group: "store",
-    summary: "Save the store and its child stores as a signed file, or keys or rows as .jsonl or .csv",
+    summary: "Save the store and its child stores as a signed file, or its content as .jsonl or .csv",
     positionals: [{ name: "file" }],
     flags: [
       FORMAT,
@@ -37,7 +37,10 @@ export const transferCommands: readonly Command[] = [
         value: "NAME",
         help: "JSON Lines, CSV: take the table from your circle with this name, or with these people",
       },
-      { name: "bare", help: "CSV: do not guard cells that a spreadsheet would run as formulas" },
+      {
+        name: "bare",
+        help: "JSON Lines, CSV: leave out $base, and do not guard cells that a spreadsheet would run as formulas",
+      },
       { name: "force", help: "replace FILE if it exists" },
     ],
     run: async (context, args) => (await import("../transfer/export.ts")).exportStore(context, args),
@@ -48,7 +51,7 @@ export const transferCommands: readonly Command[] = [
       text: 'one per file: {"file", "format", "store", "total_count", "written_count", "invalid_count"}. JSON Lines and CSV add "added_count", "changed_count", "unchanged_count" and the first "changes"; also "deleted_count" with --delete-others, "revert_command" if it has replaced data, and a list named conflicts if it leaves some',
     },
     group: "store",
-    summary: "Import signed exports, or keys or rows from .jsonl or .csv files",
+    summary: "Import signed exports, or keys, rows or entries from .jsonl or .csv files",
     writes: true,
     positionals: [{ name: "file", rest: true, plain: true }],
     flags: [
@@ -57,11 +60,14 @@ export const transferCommands: readonly Command[] = [
       ...phraseFlags("signed exports: make this node a device of the person with this recovery phrase"),
       TABLE,
       { name: "new", help: "JSON Lines, CSV: allow a new table, new fields and new kinds of values" },
-      { name: "add-all", help: "JSON Lines, CSV: add lines without an id even if the table has equal rows" },
+      {
+        name: "add-all",
+        help: "JSON Lines, CSV: add lines even if the store has equal ones; a column id that only numbers them becomes source_id",
+      },
       { name: "delete-others", help: "JSON Lines, CSV: delete the rows of the table that the file lacks" },
       {
         name: "prefer-file",
-        help: "CSV: write an edited cell even if the table has changed it since the export",
+        help: "JSON Lines, CSV: write an edited cell even if the store has changed it since the export",
       },
       {
         name: "converted",
@@ -70,19 +76,23 @@ export const transferCommands: readonly Command[] = [
       },
       {
         name: "overwrite",
-        help: "JSON Lines, CSV: set the table back to the file, even if it has newer values",
+        help: "JSON Lines, CSV: replace the values in the store with those of the file, even newer ones",
       },
       { name: "key", value: "NAME", help: "JSON Lines, CSV: the field or column with the keys or ids" },
       { name: "value", value: "NAME", help: "JSON Lines, CSV: the field or column with the values" },
       { name: "prefix", value: "TEXT", help: "JSON Lines, CSV: put TEXT before each key" },
-      { name: "encoding", value: "NAME", help: "JSON Lines, CSV: text encoding, such as shift_jis" },
+      {
+        name: "encoding",
+        value: "NAME",
+        help: "JSON Lines, CSV: text encoding, such as windows-1252; default: UTF-8",
+      },
       { name: "skip-invalid", help: "JSON Lines, CSV: report invalid lines and import the others" },
       { name: "delimiter", value: "CHAR", help: "CSV: the character between cells, or tab" },
       {
         name: "text",
         value: "NAME",
         repeated: true,
-        help: "CSV: keep this column of a table as text, even if it has numbers",
+        help: "CSV: keep this column as text, even if it has numbers or dates",
       },
       {
         name: "number",
@@ -99,7 +109,12 @@ export const transferCommands: readonly Command[] = [
       {
         name: "date-order",
         value: "ORDER",
-        help: "CSV: for a column of dates in a table, dmy reads 5/2/26 as 5 February, and mdy as May 2; also ymd and ydm",
+        help: "CSV: dmy reads 5/2/26 as 5 February, and mdy as May 2; also ymd and ydm",
+      },
+      {
+        name: "years-from",
+        value: "YEAR",
+        help: "CSV: a year of two digits is one of the hundred from YEAR on; 1950 reads 49 as 2049, and 50 as 1950",
       },
       {
         name: "skip-line",

@@ -17,6 +17,7 @@ export const upgradeCommand: Command = {
   writes: true,
   flags: [
     { name: "dry-run", help: "only show what would change, and for whom" },
+    { name: "accept-changes", help: "make all members accept that earlier writes get other results" },
     { name: "yes", help: "continue even if some members must update first" },
   ],
   run: upgradeStore,
@@ -25,10 +26,11 @@ export const upgradeCommand: Command = {
 async function upgradeStore(context: Context, args: CommandArguments): Promise<void> {
   const { output, signal } = context;
   const { store } = await context.client();
-  const request = { store: storeKey(await context.store()) };
+  const acceptChanges = args.has("accept-changes");
+  const request = { store: storeKey(await context.store()), acceptChanges };
   const plan = await store.upgrade({ ...request, dryRun: true }, { signal });
   const isDryRun = args.has("dry-run");
-  const isNeeded = plan.schemaTo > plan.schemaFrom;
+  const isNeeded = plan.schemaTo > plan.schemaFrom || acceptChanges;
   if (isNeeded && !isDryRun && affectedBy(plan).length > 0 && !args.has("yes")) throw unconfirmed(plan);
   const reply = isDryRun || !isNeeded ? plan : await store.upgrade(request, { signal });
   output.show("UpgradeStoreReply", reply, () => upgradeLines(reply));

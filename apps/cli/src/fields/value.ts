@@ -14,7 +14,7 @@ import { bytesOfWord, hasForm, parseHex, type ByteSources } from "./bytes.ts";
 import { jsonOfWord, valueOfWord } from "./json-words.ts";
 import { fromJson, isObject, type Json } from "./json.ts";
 import { longValue, type MessageType } from "./message.ts";
-import { enumNames, kebabCase } from "./names.ts";
+import { enumNames, isTokenField, kebabCase } from "./names.ts";
 import { parseFloating, parseInteger } from "./numbers.ts";
 
 /** Returns the value, or one element of a repeated field. */
@@ -107,6 +107,9 @@ function parseBytes(
   word: string,
   { field, sources }: { field: FieldInfo; sources: ByteSources },
 ): Uint8Array {
+  // A script passes a cursor back in the form that `--json` has printed.
+  const printed = isTokenField(field) ? /^\{\s*"base64":\s*"([^"]*)"\s*\}$/.exec(word) : null;
+  if (printed !== null) return bytesOfWord(`base64:${printed[1]}`, field.name);
   return isIdField(field) && !hasForm(word)
     ? parseHex(word, field.name)
     : bytesOfWord(word, field.name, sources);

@@ -5,8 +5,9 @@ import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { matchWords, messageOf, type ArgumentWords, type FieldWord } from "../fields/arguments.ts";
 import { fileFieldsOf, fileOf, soleFileFieldOf } from "../fields/file-field.ts";
+import { decodeResume, type Resumable } from "../fields/resume-word.ts";
 import { jsonFieldsOf, needsJsonFields } from "../session/json-fields.ts";
-import type { StoreMethod } from "../session/store-methods.ts";
+import { isResumable, type StoreMethod } from "../session/store-methods.ts";
 import { readInput } from "./read-input.ts";
 
 export interface BuiltRequest {
@@ -28,6 +29,7 @@ export async function buildRequest(
   const mayBeEmpty = kind !== "command";
   const input = others.some(readsInput) ? await readInput(context) : undefined;
   const request: { file?: FileRef } = withUsage(method, () => messageOf(type, others, { input, mayBeEmpty }));
+  if (isResumable(method)) decodeResume(request as Resumable, words);
   if (streamed !== undefined) {
     const { readContent, readFile } = await import("./read-content.ts");
     if (sole?.kind === "message") request.file = sole.T().create(await readFile(context, streamed.word));

@@ -6,6 +6,7 @@ import type { CommandArguments } from "../commands/command.ts";
 import { UsageError } from "../errors.ts";
 import { readBoundedFile } from "../files/read-bounded.ts";
 import type { Context } from "../line/context.ts";
+import { checkBucketVariables, regionOf } from "./bucket-variables.ts";
 
 /** Undefined for a keeper with a directory. */
 export function enginesOf({ session }: Context, args: CommandArguments): KeeperEngines | undefined {
@@ -20,14 +21,14 @@ export function enginesOf({ session }: Context, args: CommandArguments): KeeperE
     throw new UsageError(
       `a database needs a bucket: add --bucket https://HOST/BUCKET${args.value("database") ? "" : ", or unset LATTICE_KEEPER_DATABASE for a keeper with a directory"}`,
     );
-  const bucketKeys = bucketKeysOf(file, env);
+  const bucketKeys = bucketKeysOf({ bucket, file }, env);
   // A pipe can be read only once, and a second read could wait without end.
   const canReadAgain = file !== undefined && statSync(file).isFile();
   return {
     database: database.trim(),
     bucket,
     bucketKeys,
-    ...(canReadAgain && { renewBucketKeys: () => bucketKeysOf(file, env) }),
+    ...(canReadAgain && { renewBucketKeys: () => bucketKeysOf({ bucket, file }, env) }),
   };
 }
 
@@ -39,8 +40,13 @@ export function expiryWarnings(engines: KeeperEngines | undefined): string[] {
   ];
 }
 
-function bucketKeysOf(file: string | undefined, env: NodeJS.ProcessEnv): KeeperEngines["bucketKeys"] {
+function bucketKeysOf(
+  { bucket, file }: { bucket: string; file: string | undefined },
+  env: NodeJS.ProcessEnv,
+): KeeperEngines["bucketKeys"] {
   const keys = file === undefined ? env : readKeys(file);
+  const variables = { ...env, ...Object.fromEntries(Object.entries(keys).filter(([, value]) => value)) };
+  checkBucketVariables(variables, bucket);
   const [accessKeyId, secretAccessKey, sessionToken] = [
     "ACCESS_KEY_ID",
     "SECRET_ACCESS_KEY",
@@ -52,8 +58,7 @@ function bucketKeysOf(file: string | undefined, env: NodeJS.ProcessEnv): KeeperE
         ? "the bucket needs keys: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give --bucket-keys FILE"
         : `--bucket-keys: ${file} needs the lines AWS_ACCESS_KEY_ID=… and AWS_SECRET_ACCESS_KEY=…`,
     );
-  const region = keys["AWS_REGION"] || env["AWS_REGION"] || undefined;
-  return { accessKeyId, secretAccessKey, sessionToken, region };
+  return { accessKeyId, secretAccessKey, sessionToken, region: regionOf(variables, bucket) };
 }
 
 /** Takes a file of variables, or one of AWS with a single profile. */

@@ -94,7 +94,9 @@ function verdictOn(problems: readonly TeamProblem[]): LatticeError {
 }
 
 export async function backUp(context: Context, args: CommandArguments): Promise<void> {
-  const { generation, teamCount, problems } = await keeperOf(context, args).backUp();
+  const { generation, teamCount, problems } = await keeperOf(context, args).backUp({
+    isNew: args.has("new"),
+  });
   if (generation === undefined)
     throw new LatticeError("unavailable", "the keeper has stopped before the end: start it, and try again");
   printProblems(context, problems, { generation, team_count: teamCount });

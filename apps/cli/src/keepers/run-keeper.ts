@@ -1,5 +1,4 @@
 /** Implements `lattice keeper`, which runs a keeper until a signal. */
-import { resolve } from "node:path";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { DAY_MS } from "@lattice/model/internal/time-units";
 import { openKeeper, type OpenKeeperOptions, type RunningKeeper } from "@lattice/runtime/keeper";
@@ -63,7 +62,7 @@ function optionsOf(context: Context, args: CommandArguments): OpenKeeperOptions 
     trustProxy: args.values("trust-proxy"),
     ...limits,
     allow,
-    ...(backup !== undefined && { backupDirectory: resolve(backup) }),
+    ...(backup !== undefined && { backupDirectory: backup }),
     ...(checkEvery !== undefined && { checkEveryMs: parseCheckPeriodMs(checkEvery) }),
     ...(metrics !== undefined && { metrics: parseAddress("metrics", metrics) }),
     ...(push && { push }),

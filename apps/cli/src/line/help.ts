@@ -4,6 +4,7 @@ import { COMMANDS, commandsBelow } from "../commands/registry.ts";
 import type { Flag } from "./flags.ts";
 import { LINE_FLAGS, PROCESS_FLAGS } from "./invocation.ts";
 import { TEAM_FLAG } from "./team-flag.ts";
+import { ENVIRONMENT_ROWS } from "./variables.ts";
 import { plainPaint, type Paint } from "../print/paint.ts";
 import { alignRows } from "../print/table.ts";
 import { methodSummary, type MethodsByPermission, type StoreMethod } from "../session/store-methods.ts";
@@ -38,26 +39,6 @@ export const USAGE_ROWS: readonly (readonly [words: string, meaning: string])[] 
   ["lattice keeper", "run a keeper, which holds encrypted stores and cannot read them"],
   ["lattice COMMAND …", "run one command; the exit code is 0 only on success"],
   ["lattice - < SCRIPT", "run the commands of a script, up to the first error"],
-];
-
-export const ENVIRONMENT_ROWS: readonly (readonly [name: string, meaning: string])[] = [
-  ["LATTICE_DATA", "default for --data"],
-  ["LATTICE_KEEPER_DATA", "default for --data of a keeper"],
-  ["LATTICE_KEEPER_DATABASE", "default for its --database"],
-  ["LATTICE_KEEPER_PUSH_CONTACT", "default for its --push-contact"],
-  ["LATTICE_STORE", "default for --store"],
-  ["LATTICE_LISTEN", "default for --listen, separated by commas"],
-  ["LATTICE_ANNOUNCE", "default for --announce, separated by commas"],
-  ["LATTICE_DISCOVERY", "off is the same as --no-discovery"],
-  ["LATTICE_PORT_MAPPING", "off is the same as --no-port-mapping"],
-  ["LATTICE_TYPES", "more modules for --types, separated as in PATH"],
-  ["LATTICE_ENDPOINTS", "default for --endpoints"],
-  ["LATTICE_PASSPHRASE", "passphrase of an exported identity"],
-  ["LATTICE_PHRASE", "recovery phrase, for --phrase, and for commands that cannot work without it"],
-  ["LATTICE_USER", "default for --user of cluster commands"],
-  ["NO_COLOR, FORCE_COLOR", "default for --color: never, or always"],
-  ["LATTICE_LOG_LEVEL, LATTICE_LOG_FORMAT", "defaults for --log-level and --log-format"],
-  ["LATTICE_WEB", "default for --web: a port, or off"],
 ];
 
 /** Must fit 24 lines of 80 columns. */

@@ -16,6 +16,7 @@ import { COLOR_CHOICES, type ColorChoice } from "../print/paint.ts";
 import type { BytesForm } from "../print/value.ts";
 import type { Environment } from "../world.ts";
 import { teamAsStore } from "./team-flag.ts";
+import { refuseUnknownVariables } from "./variables.ts";
 
 /** Also valid for commands without a node. */
 const COLOR_FLAG: Flag = {
@@ -122,7 +123,7 @@ export function readInvocation(typed: readonly string[], options: InvocationOpti
   const { env } = options;
   const argv = typed.join(" ") === "--help --all" ? ["help", "--all"] : withLeadingTeam(typed);
   const first = commandWord(argv);
-  if (first !== undefined && WITHOUT_NODE.has(first)) return withoutNode(argv, env);
+  if (first !== undefined && WITHOUT_NODE.has(first)) return ofOperator(argv, env);
   if (argv[0] === COMPLETE_WORD) return forCompletion(argv.slice(1), env);
   const given = takeProcessFlags(argv);
   if (given.words[0] === "keeper" && isHosting(given)) return ofHosting(given, env);
@@ -189,7 +190,13 @@ function ofHosting(given: FlagValues, env: Environment): Invocation {
     ...[...given.values].flatMap(([flag, values]) => values.map((value) => `--${flag}=${value}`)),
   ];
   const literal = given.literal === undefined ? [] : ["--", ...given.literal];
-  return withoutNode(["keeper", name, ...flags, ...own, ...literal], env);
+  return ofOperator(["keeper", name, ...flags, ...own, ...literal], env);
+}
+
+/** A mistyped variable would lead such a command to another cluster or directory, or leave a server without a setting. */
+function ofOperator(argv: readonly string[], env: Environment): Invocation {
+  if (!argv.includes("--help")) refuseUnknownVariables(env);
+  return withoutNode(argv, env);
 }
 
 /** After a command, `--version` belongs to that command. */

@@ -4,7 +4,7 @@
  */
 import { isBool } from "../fields/message.ts";
 import { fieldSpellings } from "../fields/names.ts";
-import { outputFlagsOf } from "../files/flags.ts";
+import { inputFlagsOf, outputFlagsOf } from "../files/flags.ts";
 import type { Flag } from "./flags.ts";
 import { atFlagsOf } from "../session/at-flag.ts";
 import { pageFlagsOf } from "../session/method-pages.ts";
@@ -13,7 +13,9 @@ import { waitFlagsOf } from "../session/wait.ts";
 import type { FieldInfo } from "@protobuf-ts/runtime";
 
 export function methodFlagsOf(method: StoreMethod): readonly Flag[] {
-  return [...waitFlagsOf(method), ...outputFlagsOf(method), ...pageFlagsOf(method), ...atFlagsOf(method)];
+  return [inputFlagsOf, waitFlagsOf, outputFlagsOf, pageFlagsOf, atFlagsOf].flatMap((flagsOf) =>
+    flagsOf(method),
+  );
 }
 
 /** Fields and other flags of the method keep their names. */

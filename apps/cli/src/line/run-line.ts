@@ -2,7 +2,6 @@
  * Runs a command from the shell, a script or the prompt. Commands of the table take precedence over methods
  * of the store's type.
  */
-import type { LatticeClient } from "@lattice/rpc";
 import { didYouMean, LatticeError, nearest, type FileRef } from "@lattice/model";
 import type { daemon } from "@lattice/proto";
 import {
@@ -17,13 +16,6 @@ import { isOfNode, type Command } from "../commands/command.ts";
 import { rejectReplacedCommand } from "../commands/successors.ts";
 import { takeAt } from "../session/at-flag.ts";
 import { AuthorNames } from "../session/author-names.ts";
-import {
-  feedJson,
-  feedLines,
-  feedWarnings,
-  isChangeFeed,
-  withDecodedCursor,
-} from "../session/change-feed.ts";
 import type { Context } from "./context.ts";
 import { UsageError } from "../errors.ts";
 import { fileOf } from "../fields/file-field.ts";
@@ -47,8 +39,8 @@ import {
 import { isSearch, runSearch } from "../session/search.ts";
 import { Output } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
-import { markNotes, renderCommandReply, renderEvent, renderReply } from "../print/reply.ts";
-import { jsonText } from "../print/text.ts";
+import { markNotes, renderCommandReply, renderReply } from "../print/reply.ts";
+import { printStream } from "../session/print-stream.ts";
 import type { Session } from "../session/session.ts";
 import { storeKey } from "../session/store-key.ts";
 import { defaultMethods, shippedMethod, type StoreMethod } from "../session/store-methods.ts";
@@ -311,12 +303,11 @@ async function call(context: Context, { method: named, given, label }: Call): Pr
   const [path] = values.get("output") ?? [];
   if (path === undefined && switches.has("force")) throw new UsageError("--force needs --output");
   const target = path === undefined ? undefined : { path, mayReplace: switches.has("force") };
-  await writeAndWait(context, { given: (flag) => values.get(flag) ?? [] }, () =>
-    send(
-      context,
-      { method, given: { ...given, words }, label },
-      { target, wantsAll: switches.has("all"), atMs },
-    ),
+  const rest = { ...given, words };
+  await writeAndWait(context, { given: (flag) => values.get(flag) ?? [] }, async () =>
+    switches.has("lines")
+      ? (await import("../session/write-lines.ts")).writeLines(context, method, rest)
+      : send(context, { method, given: rest, label }, { target, wantsAll: switches.has("all"), atMs }),
   );
 }
 
@@ -336,7 +327,7 @@ async function send(
   const request = { store: storeKey(await context.store()), method: method.rpc, message, stale };
   const client = await context.client();
   if (method.kind === "stream") {
-    await stream(context, { client, request, method, label });
+    await printStream(context, { client, request, method, label });
     return [];
   }
   const pages: PageCall = {
@@ -401,37 +392,6 @@ function showJson(output: Output, method: StoreMethod, reply: object): void {
   if (method.kind === "query" && renderReply(method.reply, reply, output).missing)
     throw new LatticeError("not-found", "not found");
   output.document(toJson(method.reply, reply));
-}
-
-interface StreamCall {
-  readonly client: LatticeClient;
-  readonly request: {
-    readonly store: string;
-    readonly method: string;
-    readonly message: Uint8Array;
-    readonly stale: boolean;
-  };
-  readonly method: StoreMethod;
-  readonly label: string;
-}
-
-async function stream(context: Context, { client, request, method, label }: StreamCall): Promise<void> {
-  const { output } = context;
-  const eventLines: typeof feedLines = (...given) => [renderEvent(...given)];
-  const { message, json, lines } = isChangeFeed(method)
-    ? { message: withDecodedCursor(method, request.message), json: feedJson, lines: feedLines }
-    : { message: request.message, json: toJson, lines: eventLines };
-  const open = async function* (signal: AbortSignal): AsyncGenerator<string> {
-    const names = new AuthorNames(client, request.store, signal);
-    for await (const reply of client.dynamic.subscribe({ ...request, message }, { signal })) {
-      const event = method.reply.fromBinary(reply.message);
-      if (output.json) yield jsonText(json(method.reply, event));
-      else yield* await names.format((nameOf) => lines(method.reply, event, { ...output, nameOf }));
-      if (isChangeFeed(method)) for (const text of feedWarnings(method.reply, event)) output.warn(text);
-      output.noteShortened();
-    }
-  };
-  await context.follow({ label, open });
 }
 
 /** Prints the stream until a signal; at a prompt or in a script, in the background. */

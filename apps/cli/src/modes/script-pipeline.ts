@@ -10,6 +10,7 @@ import { AuthorNames } from "../session/author-names.ts";
 import { firstWords } from "../commands/registry.ts";
 import { needsJsonFields } from "../session/json-fields.ts";
 import { isPaged } from "../session/method-pages.ts";
+import { lateSignal } from "../process/late-signal.ts";
 import { Output } from "../terminal/output.ts";
 import { Progress } from "../terminal/progress.ts";
 import { showAnswer } from "../line/run-line.ts";
@@ -117,16 +118,8 @@ export class ScriptPipeline {
       stale: options.stale,
       calls: calls.map(({ method, message }) => ({ method: method.rpc, message })),
     };
-    const late = new AbortController();
-    let timer: NodeJS.Timeout | undefined;
-    const onAbort = (): void => void (timer = setTimeout(() => late.abort(), GRACE_MS));
-    this.#signal.addEventListener("abort", onAbort, { once: true });
-    try {
-      return await (await this.#session.client()).store.pipeline(request, { signal: late.signal });
-    } finally {
-      this.#signal.removeEventListener("abort", onAbort);
-      clearTimeout(timer);
-    }
+    using late = lateSignal(this.#signal, GRACE_MS);
+    return await (await this.#session.client()).store.pipeline(request, { signal: late.signal });
   }
 
   async #show(

@@ -37,7 +37,7 @@ export function statusLines(status: daemon.StoreStatus, options: RenderOptions):
   return alignRows([...own, ...rest, ...window, ...copies]);
 }
 
-/** Returns an error if the sync failed with every member, or has left files behind; undefined otherwise. */
+/** Returns an error if the sync failed with every member, has left files behind, or has found a different or paused state; undefined otherwise. */
 export function syncProblem({ peers, missing }: daemon.SyncReply): LatticeError | undefined {
   const [first, ...others] = peers;
   if (first === undefined) {
@@ -68,8 +68,12 @@ export function verifyProblem(reply: daemon.VerifyReply): LatticeError | undefin
   if (different.length > 0) {
     return new LatticeError(
       "corrupt",
-      `these members have the same writes but a different state: ${different.map(peerName).join(", ")}`,
+      `these members have the same writes but a different state: ${different.map(withVersions).join(", ")}`,
     );
   }
   return undefined;
+}
+
+function withVersions(peer: daemon.PeerDigest): string {
+  return peer.versions === undefined ? peerName(peer) : `${peerName(peer)} (${oneLine(peer.versions)})`;
 }

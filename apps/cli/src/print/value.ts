@@ -14,7 +14,7 @@ import { hlcToMs, sizeText, toHex } from "@lattice/model";
 import { shortHex } from "@lattice/model/internal/short-form";
 import { wordOfValue } from "../fields/json-words.ts";
 import { elementToJson, isObject, type Json } from "../fields/json.ts";
-import { briefFieldsOf, enumName } from "../fields/names.ts";
+import { briefFieldsOf, enumName, isTokenField } from "../fields/names.ts";
 import { enumLabel } from "./labels.ts";
 import { decodePrintable, escapeText } from "./text.ts";
 
@@ -124,6 +124,8 @@ export function formatTime(value: bigint, form: "ms" | "hlc"): string {
 }
 
 function formatBytes(field: FieldInfo, bytes: Uint8Array, options: ValueOptions): string {
+  const isBinaryToken = isTokenField(field) && decodePrintable(bytes) === undefined;
+  if (isBinaryToken && (options.bytes ?? "text") === "text") return formatForInput(bytes);
   if (!isIdField(field)) return bytesText(bytes, options);
   if (options.verbose) return toHex(bytes);
   return (/(^|_)authors?$/.test(field.name) ? options.nameOf?.(bytes) : undefined) ?? shortHex(bytes);

@@ -1,41 +1,21 @@
-/**
- * Prints a *change feed*: a stream whose events have lists of changes, and a cursor that a script saves. The cursor is
- * one word of base64url, as over HTTP and in apps, and `--resume` takes that word back.
- */
-import { helpOf, isBytes, isRepeated, valueOf } from "@lattice/rpc/reflecting";
-import { toJson, type Json } from "../fields/json.ts";
+/** Prints a *change feed*: a stream whose events have lists of changes, and a cursor that a script saves. */
+import { helpOf, isRepeated, valueOf } from "@lattice/rpc/reflecting";
 import { isMark, type MessageType } from "../fields/message.ts";
 import { briefFieldsOf } from "../fields/names.ts";
+import { resumeWord, type Resumable } from "../fields/resume-word.ts";
 import { labelOf } from "../print/labels.ts";
 import { renderEvent, type RenderOptions } from "../print/reply.ts";
 import { formatElement } from "../print/value.ts";
-import type { StoreMethod } from "./store-methods.ts";
+import { isResumable, type StoreMethod } from "./store-methods.ts";
 
-interface FeedEvent {
+interface FeedEvent extends Resumable {
   readonly isReset: boolean;
   readonly more: boolean;
-  readonly resume: Uint8Array;
 }
 
-export function isChangeFeed({ request, reply }: StoreMethod): boolean {
-  const hasResume = ({ fields }: MessageType) =>
-    fields.some((field) => field.name === "resume" && isBytes(field));
-  const names = new Set(reply.fields.map(({ name }) => name));
-  return hasResume(request) && hasResume(reply) && names.has("is_reset") && names.has("more");
-}
-
-/** Takes an encoded request. Its cursor is still the typed word, or a line from a file. */
-export function withDecodedCursor({ request }: StoreMethod, message: Uint8Array): Uint8Array {
-  const decoded = request.fromBinary(message) as { resume: Uint8Array };
-  const word = Buffer.from(decoded.resume).toString("latin1").trim();
-  if (!/^[\w+/-]*={0,2}$/.test(word)) return message;
-  const resume = Buffer.from(word, "base64");
-  // A word that is too short for a byte must fail at the node, and not start the feed again.
-  return resume.length === 0 && word !== "" ? message : request.toBinary({ ...decoded, resume });
-}
-
-export function feedJson(type: MessageType, event: object): Json {
-  return { ...(toJson(type, event) as Record<string, Json>), resume: cursorOf(event as FeedEvent) };
+export function isChangeFeed(method: StoreMethod): boolean {
+  const names = new Set(method.reply.fields.map(({ name }) => name));
+  return isResumable(method) && names.has("is_reset") && names.has("more");
 }
 
 /** Each item gets a line that starts with the name of its list. The cursor follows the last event of a step. */
@@ -57,7 +37,7 @@ export function feedLines(type: MessageType, event: object, options: RenderOptio
   return [
     ...(isReset ? ["reset    the past has changed, so everything follows again"] : []),
     ...items,
-    ...(more ? [] : [`resume   ${cursorOf(event as FeedEvent)}`]),
+    ...(more ? [] : [resumeLine(event as FeedEvent)]),
   ];
 }
 
@@ -67,6 +47,6 @@ export function feedWarnings(type: MessageType, event: object): string[] {
   return marks.map(helpOf).filter((help) => help !== "");
 }
 
-function cursorOf({ resume }: FeedEvent): string {
-  return Buffer.from(resume).toString("base64url");
+export function resumeLine(event: Resumable): string {
+  return `resume   ${resumeWord(event)}`;
 }

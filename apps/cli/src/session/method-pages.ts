@@ -29,7 +29,11 @@ export interface PageCall {
   readonly onPage?: ((page: object) => Promise<void>) | undefined;
 }
 
-type Page = Record<string, unknown> & { readonly next: Uint8Array; readonly partial?: boolean };
+type Page = Record<string, unknown> & {
+  readonly next: Uint8Array;
+  readonly partial?: boolean;
+  gap?: boolean;
+};
 
 /** Fields of the method keep their names. */
 export function pageFlagsOf(method: StoreMethod): readonly Flag[] {
@@ -62,10 +66,13 @@ export function moreText(method: StoreMethod, reply: object): string | undefined
 export async function callForPages({ method, message, wantsAll, send, onPage }: PageCall): Promise<Answer> {
   const { request, reply } = method;
   const lists = reply.fields.filter(isRepeated).map((field) => ({ field, items: [] as unknown[] }));
-  for (let next = message, bytes = 0; ;) {
+  for (let next = message, bytes = 0, hasGap = false; ;) {
     const answer = await send(next);
     const page = reply.fromBinary(answer.message) as Page;
     await onPage?.(page);
+    // Only the last page is returned, so it must show the gap of any earlier one.
+    hasGap ||= page.gap === true;
+    if (hasGap) page.gap = true;
     bytes += answer.message.length;
     if (bytes > JOINED_BYTES_MAX) throw tooLong();
     for (const { field, items } of lists) {

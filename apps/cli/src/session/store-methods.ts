@@ -20,6 +20,7 @@ import {
 import { pairsFieldOf } from "../fields/json-words.ts";
 import { isBool, type MessageType } from "../fields/message.ts";
 import { kebabCase } from "../fields/names.ts";
+import { hasResume } from "../fields/resume-word.ts";
 import type { Reflection } from "../node-access.ts";
 
 export interface StoreMethod {
@@ -129,6 +130,10 @@ export async function deniedMethods(
 /** Returns the summary and, if it is unusual, the role that the method needs. */
 export function methodSummary({ summary, role }: StoreMethod): string {
   return role === "" ? summary : `${summary} (needs the role ${role})`.trimStart();
+}
+
+export function isResumable({ kind, request, reply }: StoreMethod): boolean {
+  return kind === "stream" && hasResume(request) && hasResume(reply);
 }
 
 /** Returns the encoded request for arguments that name neither a file nor standard input. */

@@ -1,9 +1,8 @@
 /**
- * Implements `store export`, and writes the files of `account backup`. There are three kinds of content:
+ * Implements `store export`, and writes the files of `account backup`. There are two kinds of content:
  *
  *   signed export (.lattice)   the signed writes of a store and its child stores, which can restore them
- *   keys (JSON Lines, CSV)     the current entries of a key-value store; see write-entries.ts
- *   rows (JSON Lines, CSV)     the current rows of one table; see tables/write-rows.ts
+ *   plain (JSON Lines, CSV)    the current keys, the rows of one table, or the entries of a log; see plain/
  *
  * Each is a stream of parts, so an export need not fit into memory.
  */
@@ -17,29 +16,10 @@ import { UsageError } from "../errors.ts";
 import { quoteWord } from "../line/quote.ts";
 import { escapeText } from "../print/text.ts";
 import { storeKey } from "../session/store-key.ts";
+import type { Content, Part } from "./export-content.ts";
 import { checkFlags, namedFormat, type Format } from "./format.ts";
 import { InputFile } from "./input-file.ts";
-import { KeyValueStore } from "./key-value-store.ts";
-import { StoreCalls } from "./store-calls.ts";
-import { circleTable } from "./tables/circle-table.ts";
-import { Table } from "./tables/table.ts";
-import { tableParts } from "./tables/write-rows.ts";
-import { keyParts } from "./write-entries.ts";
 import { writeOutput } from "./write-output.ts";
-
-interface Part {
-  readonly data: Uint8Array;
-  /** The number of writes, keys or rows up to and including this part. */
-  readonly count: number;
-  /** The child stores and files that a signed export lacks, because this node cannot get them, or the keys that a plain one cannot hold. */
-  readonly missing?: readonly string[];
-}
-
-interface Content {
-  readonly parts: AsyncIterable<Part>;
-  /** What the parts count, for the summary. */
-  readonly noun: "write" | "key" | "row";
-}
 
 interface Export extends Content {
   /** "-" is standard output. */
@@ -68,14 +48,14 @@ export function exportSigned(
     format: "lattice",
     root: store,
     parts: signedParts(context, args, { root: store, path }),
-    noun: "write",
+    nouns: ["write"],
   });
 }
 
 async function writeExport(
   context: Context,
   args: CommandArguments,
-  { path, format, parts, noun, root }: Export,
+  { path, format, parts, nouns, root }: Export,
 ): Promise<void> {
   const { output } = context;
   const acceptsIncomplete = args.has("accept-incomplete");
@@ -96,7 +76,7 @@ async function writeExport(
   await writeOutput(context, { path, mayReplace: args.has("force") }, counting());
 
   // On standard output, a summary would mix with the data. `writeOutput` has already refused "-" with `--json`.
-  const content = counted(total.count, noun);
+  const content = counted(total.count, ...nouns);
   if (output.json)
     output.document({
       file: path,
@@ -118,15 +98,9 @@ async function writeExport(
 }
 
 async function contentOf(context: Context, args: CommandArguments, format: Format): Promise<Content> {
-  if (format === "lattice")
-    return { parts: signedParts(context, args, { path: args.text("file") }), noun: "write" };
-  const calls = await StoreCalls.open(context);
-  const named = Table.find(calls, args, args.text("file"));
-  const word = args.value("circle");
-  const table = named && word !== undefined ? await circleTable(context, named, { calls, word }) : named;
-  return table === undefined
-    ? { parts: keyParts(context, new KeyValueStore(calls), { args, format }), noun: "key" }
-    : { parts: tableParts(context, table, { args, format }), noun: "row" };
+  if (format !== "lattice")
+    return (await import("./plain/export-plain.ts")).plainContent(context, args, format);
+  return { parts: signedParts(context, args, { path: args.text("file") }), nouns: ["write"] };
 }
 
 function incomplete(format: Format, what: string): LatticeError {

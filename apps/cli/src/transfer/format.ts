@@ -8,11 +8,17 @@
 import { extname } from "node:path";
 import type { CommandArguments } from "../commands/command.ts";
 import { UsageError } from "../errors.ts";
+import type { InputFile } from "./input-file.ts";
 
 const FORMATS = ["lattice", "jsonl", "csv", "tsv"] as const;
 
 export type Format = (typeof FORMATS)[number];
 export type PlainFormat = Exclude<Format, "lattice">;
+
+export interface PlainFile {
+  readonly file: InputFile;
+  readonly format: PlainFormat;
+}
 
 const FORMAT_BY_EXTENSION: Readonly<Record<string, Format>> = {
   ".lattice": "lattice",
@@ -38,6 +44,8 @@ const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Form
       "add-all",
       "delete-others",
       "overwrite",
+      "prefer-file",
+      "bare",
     ],
     formats: ["jsonl", "csv", "tsv"],
     text: "JSON Lines and CSV",
@@ -49,12 +57,11 @@ const SPECIAL_FLAGS: readonly { flags: readonly string[]; formats: readonly Form
       "header",
       "decimal",
       "date-order",
-      "bare",
+      "years-from",
       "text",
       "number",
       "skip-line",
       "missing",
-      "prefer-file",
     ],
     formats: ["csv", "tsv"],
     text: "CSV",
@@ -72,9 +79,13 @@ export function namedFormat(path: string, args: CommandArguments): Format | unde
 
 export function checkFlags(format: Format, args: CommandArguments): void {
   for (const { flags, formats, text } of SPECIAL_FLAGS) {
-    // `has` knows only the switches, and `value` only the flags with a value.
-    const given = flags.find((flag) => args.has(flag) || args.value(flag) !== undefined);
+    const given = givenFlag(args, flags);
     if (given !== undefined && !formats.includes(format))
       throw new UsageError(`--${given} works only for ${text}`);
   }
+}
+
+/** Returns the first of the flags that the user has given, with or without a value. */
+export function givenFlag(args: CommandArguments, flags: readonly string[]): string | undefined {
+  return flags.find((flag) => args.has(flag) || args.value(flag) !== undefined);
 }

@@ -6,8 +6,8 @@
  */
 import { existsSync, readdirSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { EXPORT_MAGIC } from "@lattice/rpc/backup";
-import { equalBytes, LatticeError } from "@lattice/model";
+import { LatticeError } from "@lattice/model";
+import { FILE_BYTES_MAX } from "@lattice/transfer";
 import type { CommandArguments } from "../commands/command.ts";
 import type { Context } from "../line/context.ts";
 import { wantsPhrase } from "../people/phrase-flags.ts";
@@ -15,17 +15,16 @@ import { readPhrase } from "../people/read-phrase.ts";
 import { UsageError } from "../errors.ts";
 import { checkFlags, namedFormat, type Format } from "./format.ts";
 import { InputFile } from "./input-file.ts";
-import { importPlain } from "./plain-import.ts";
+import { importPlain } from "./plain/import-plain.ts";
 import { describeSigned } from "./signed/dry-run.ts";
 import { importSigned } from "./signed/import-signed.ts";
-import { assertNoConflicts, type Conflict } from "./tables/merge/conflicts.ts";
 
 export async function importFiles(context: Context, args: CommandArguments): Promise<void> {
   const files: InputFile[] = [];
   try {
     // The files are opened one by one, so that `finally` closes the earlier ones if a later one fails.
     for (const path of args.list("file").flatMap(expandPattern)) {
-      const file = await InputFile.open(context, path);
+      const file = await InputFile.open(context, path, FILE_BYTES_MAX);
       files.push(file);
     }
     const formats = await Promise.all(files.map((file) => file.named(formatOf(file, args))));
@@ -43,12 +42,8 @@ export async function importFiles(context: Context, args: CommandArguments): Pro
       context.output.noteMore(
         "a dry run compares each file with the store as it is now, without the other files",
       );
-    // A conflict fails the command only at its end, so that the later files are imported too.
-    let conflicts: readonly Conflict[] = [];
-    for (const [at, format] of formats.entries())
-      if (format !== "lattice")
-        conflicts = conflicts.concat(await importPlain(context, args, { file: files[at]!, format }));
-    assertNoConflicts(conflicts, args);
+    const plain = formats.flatMap((format, at) => (format === "lattice" ? [] : { file: files[at]!, format }));
+    await importPlain(context, args, plain);
   } finally {
     for (const file of files) await file[Symbol.asyncDispose]();
   }
@@ -74,9 +69,9 @@ function checkFlagsForFiles(formats: readonly Format[], args: CommandArguments):
  */
 async function formatOf(file: InputFile, args: CommandArguments): Promise<Format> {
   const named = namedFormat(file.path, args);
-  const start = await file.start();
-  if (equalBytes(start.subarray(0, EXPORT_MAGIC.length), EXPORT_MAGIC)) return "lattice";
+  if (await file.isSigned()) return "lattice";
   if (named !== undefined) return named;
+  const start = await file.start();
   if (start.length === 0) throw new LatticeError("invalid-argument", "the file is empty");
   // An array is not JSON Lines, but that reader's error says how to convert it.
   if (/^\s*[{[]/.test(start.toString())) return "jsonl";

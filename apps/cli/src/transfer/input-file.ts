@@ -1,6 +1,6 @@
 /**
- * A file that an import reads. An import needs several passes, because it checks all of a file before it
- * writes anything. A pipe or standard input ("-") can be read only once, so it is first copied to a temporary
+ * A file that an import reads. A signed export needs several passes, because all of it is checked before
+ * anything is written. A pipe or standard input ("-") can be read only once, so it is first copied to a temporary
  * file.
  *
  * Every pass reads up to the size that the file had when it was opened.
@@ -9,7 +9,8 @@ import { randomUUID } from "node:crypto";
 import { open, rm, type FileHandle } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { LatticeError, systemErrorName } from "@lattice/model";
+import { equalBytes, LatticeError, systemErrorName } from "@lattice/model";
+import { EXPORT_MAGIC } from "@lattice/rpc/backup";
 import type { Context } from "../line/context.ts";
 import { UsageError } from "../errors.ts";
 import { writeError } from "../written-files.ts";
@@ -23,20 +24,23 @@ const REASONS: Readonly<Record<string, string>> = {
 
 export class InputFile implements AsyncDisposable {
   readonly path: string;
+  readonly size: number;
   readonly #context: Context;
   readonly #handle: FileHandle;
-  readonly #size: number;
 
   private constructor(context: Context, file: { path: string; handle: FileHandle; size: number }) {
     this.#context = context;
     this.path = file.path;
     this.#handle = file.handle;
-    this.#size = file.size;
+    this.size = file.size;
   }
 
-  static async open(context: Context, path: string): Promise<InputFile> {
+  /** A pipe is not read beyond `textBytesMax`, unless it has a signed export. The caller must check `size`. */
+  static async open(context: Context, path: string, textBytesMax = Infinity): Promise<InputFile> {
     try {
-      const handle = await (path === "-" ? spool(standardInput(context)) : openSeekable(path));
+      const handle = await (path === "-"
+        ? spool(standardInput(context), textBytesMax)
+        : openSeekable(path, textBytesMax));
       const { size } = await handle.stat();
       return new InputFile(context, { path, handle, size });
     } catch (error) {
@@ -56,16 +60,31 @@ export class InputFile implements AsyncDisposable {
     return this.path === "-" ? "standard input" : this.path;
   }
 
-  /** Returns the first chunk, from which callers detect the format and the encoding. */
+  /** Returns the first chunk, from which callers detect the format. */
   start(): Promise<Buffer> {
     return this.#read(0);
   }
 
+  isSigned(): Promise<boolean> {
+    return isSigned(this.#handle);
+  }
+
+  /** Returns all of the file. */
+  async bytes(): Promise<Uint8Array> {
+    const bytes = new Uint8Array(this.size);
+    let offset = 0;
+    for await (const chunk of this.chunks("reading")) {
+      bytes.set(chunk, offset);
+      offset += chunk.length;
+    }
+    return bytes;
+  }
+
   /** Reads the file from its start. `activity` names the pass in the progress line, as in "checking a.csv: 40 %". */
   async *chunks(activity: string): AsyncGenerator<Buffer> {
-    for (let offset = 0; offset < this.#size;) {
+    for (let offset = 0; offset < this.size;) {
       this.#context.signal.throwIfAborted();
-      this.#context.progress(`${activity} ${this.name}: ${Math.floor((100 * offset) / this.#size)} %`);
+      this.#context.progress(`${activity} ${this.name}: ${Math.floor((100 * offset) / this.size)} %`);
       const chunk = await this.#read(offset);
       // The file has become shorter, and the loop would never end.
       if (chunk.length === 0)
@@ -91,7 +110,7 @@ export class InputFile implements AsyncDisposable {
   }
 
   async #read(position: number): Promise<Buffer> {
-    const buffer = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, this.#size - position));
+    const buffer = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, this.size - position));
     const { bytesRead } = await this.#handle.read(buffer, 0, buffer.length, position);
     return buffer.subarray(0, bytesRead);
   }
@@ -108,13 +127,13 @@ function standardInput({ session }: Context): AsyncIterable<Uint8Array> {
  * Anything but a regular file is copied like a pipe, and its stream then closes `handle`. For a directory, the copy
  * fails with EISDIR.
  */
-async function openSeekable(path: string): Promise<FileHandle> {
+async function openSeekable(path: string, textBytesMax: number): Promise<FileHandle> {
   const handle = await open(path);
-  return (await handle.stat()).isFile() ? handle : spool(handle.createReadStream());
+  return (await handle.stat()).isFile() ? handle : spool(handle.createReadStream(), textBytesMax);
 }
 
 /** Copies a stream to a temporary file, and returns that file open. */
-async function spool(chunks: AsyncIterable<Uint8Array>): Promise<FileHandle> {
+async function spool(chunks: AsyncIterable<Uint8Array>, textBytesMax: number): Promise<FileHandle> {
   const path = join(tmpdir(), `lattice-import-${randomUUID()}`);
   // Only errors of the temporary file go through `fail`. `InputFile.open` reports the others as errors of reading.
   const fail = (error: unknown): never => {
@@ -124,11 +143,21 @@ async function spool(chunks: AsyncIterable<Uint8Array>): Promise<FileHandle> {
   try {
     // The open handle keeps the content. Without a name, the file disappears even if the process is killed.
     await rm(path);
-    // On a handle, `writeFile` continues at the current position, and writes all of the chunk.
-    for await (const chunk of chunks) await handle.writeFile(chunk).catch(fail);
+    let size = 0;
+    for await (const chunk of chunks) {
+      // On a handle, `writeFile` continues at the current position, and writes all of the chunk.
+      await handle.writeFile(chunk).catch(fail);
+      size += chunk.length;
+      if (size > textBytesMax && !(await isSigned(handle))) break;
+    }
     return handle;
   } catch (error) {
     await handle.close();
     throw error;
   }
+}
+
+async function isSigned(handle: FileHandle): Promise<boolean> {
+  const { buffer } = await handle.read({ buffer: Buffer.alloc(EXPORT_MAGIC.length), position: 0 });
+  return equalBytes(buffer, EXPORT_MAGIC);
 }

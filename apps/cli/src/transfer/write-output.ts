@@ -1,11 +1,11 @@
 /**
- * Writes an export or a downloaded file, to a path or to standard output ("-").
+ * Writes an export, a snapshot or a downloaded file, to a path or to standard output ("-").
  *
  * A file is written under a temporary name beside its target, and is renamed only when it is complete and on disk. So a
  * failure leaves neither half a file nor a damaged older one. Only the user can read the new file.
  */
 import { randomBytes } from "node:crypto";
-import { realpathSync, rmSync, statSync } from "node:fs";
+import { lstatSync, realpathSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { LatticeError } from "@lattice/model";
 import { system } from "@lattice/system";
@@ -65,8 +65,14 @@ async function writeFile(
  * the way.
  */
 function finalPath({ path, mayReplace }: Target): string {
+  if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return path;
   const found = statSync(path, { throwIfNoEntry: false });
-  if (found === undefined) return path;
+  // The rename would replace the link, and leave the file on another disk than the one that the link names.
+  if (found === undefined)
+    throw new LatticeError(
+      "failed-precondition",
+      `${path} is a link to a file that does not exist: mount its disk, or name the file itself`,
+    );
   // The rename would replace a device or a pipe, instead of writing to it.
   if (!found.isFile())
     throw new LatticeError(

@@ -1,5 +1,5 @@
 /** A model of a program that changes some cells of an export. It may write all numbers again, each in its own way. */
-import { csvLine } from "../../src/transfer/csv/write-csv.ts";
+import { csvLine } from "@lattice/transfer";
 import { cellsOf } from "./model-sheet.ts";
 import type { OpenedExport, Spreadsheet } from "./sitting.ts";
 
@@ -12,13 +12,13 @@ const WRITERS: readonly ((number: number) => string)[] = [
   (number) => number.toFixed(3),
 ];
 
-export const modelScript: Spreadsheet = (exports) =>
-  Promise.all(exports.map((each, at) => save(each, WRITERS[at % WRITERS.length]!)));
+export const modelScript: Spreadsheet = async (exports) =>
+  exports.map((each, at) => save(each, WRITERS[at % WRITERS.length]!));
 
-export const plainScript: Spreadsheet = (exports) => Promise.all(exports.map((each) => save(each, String)));
+export const plainScript: Spreadsheet = async (exports) => exports.map((each) => save(each, String));
 
-async function save({ csv, sitting }: OpenedExport, write: (number: number) => string): Promise<string> {
-  const rows = await cellsOf(csv, ",");
+function save({ csv, sitting }: OpenedExport, write: (number: number) => string): string {
+  const rows = cellsOf(csv, ",");
   const header = rows[0]!;
   for (const { row, column, text } of sitting.typed) (rows[row] ??= header.map(() => ""))[column] = text;
   const textOf = (cell: string, at: number): string =>

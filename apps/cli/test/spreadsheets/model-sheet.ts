@@ -1,6 +1,5 @@
-/** A model of how LibreOffice Calc reads and writes the cells of our stories. libreoffice.test.ts compares the two. */
-import { csvRecords } from "../../src/transfer/csv/records.ts";
-import { csvLine } from "../../src/transfer/csv/write-csv.ts";
+/** A model of how LibreOffice Calc reads and writes the cells of our stories. libreoffice.soak.test.ts compares the two. */
+import { csvLine, readRecords } from "@lattice/transfer";
 import type { Format, Locale, OpenedExport, Sitting, Spreadsheet } from "./sitting.ts";
 
 interface Day {
@@ -12,18 +11,19 @@ interface Day {
 
 type Value = string | number | Day;
 
-export const modelSheet: Spreadsheet = (exports) => Promise.all(exports.map(save));
+export const modelSheet: Spreadsheet = async (exports) => exports.map(save);
 
-export async function cellsOf(csv: string, delimiter: string): Promise<string[][]> {
+export function cellsOf(csv: string, delimiter: string): string[][] {
   const rows: string[][] = [];
-  for await (const records of csvRecords([csv.replace(/^\ufeff/, "")], { delimiter, trim: false }))
-    rows.push(...records.map(({ cells }) => [...cells]));
+  readRecords(csv.replace(/^\ufeff/, ""), { delimiter, isPadded: false }, ({ cells }) =>
+    rows.push([...cells]),
+  );
   return rows;
 }
 
-async function save({ csv, sitting }: OpenedExport): Promise<string> {
+function save({ csv, sitting }: OpenedExport): string {
   const { locale, formats, delimiter } = sitting;
-  const rows = (await cellsOf(csv, ",")).map((cells) => cells.map((cell) => valueOf(cell, sitting)));
+  const rows = cellsOf(csv, ",").map((cells) => cells.map((cell) => valueOf(cell, sitting)));
   for (const { row, column, text } of sitting.typed) {
     const cells = (rows[row] ??= rows[0]!.map(() => ""));
     cells[column] = valueTypedOver(cells[column]!, text, locale);

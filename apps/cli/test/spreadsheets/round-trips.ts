@@ -4,11 +4,16 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
 import { RealNode } from "../real-node.ts";
+import { cellsOf } from "./model-sheet.ts";
+import { keysIn, tableIn, type Place } from "./places.ts";
 import type { Spreadsheet } from "./sitting.ts";
 import type { Edit, Row, Story } from "./story.ts";
 
-/** Such a warning is about a concurrent change, and is not a reason to refuse. */
-const CONFLICT = / in the file, but /;
+/** A cell that an import refuses. `row` is an index in the story's rows. */
+interface Refused {
+  readonly row: number;
+  readonly reason: string;
+}
 
 /** Returns the reasons of each import that needed a flag, one for each refused cell. */
 export async function playRoundTrips(
@@ -18,7 +23,11 @@ export async function playRoundTrips(
   await using node = await RealNode.open();
   await node.answer("store create main --root --type rows");
   const folder = temporaryDirectory();
-  const trips = stories.map((story, at) => new RoundTrip(story, { node, folder, table: `t${at}` }));
+  const trips = [];
+  for (const [at, story] of stories.entries()) {
+    const place = story.isOfKeys ? await keysIn(node) : tableIn(node, `t${at}`);
+    trips.push(new RoundTrip(story, { node, place, path: join(folder, `${at}.csv`) }));
+  }
 
   const exports = [];
   for (const trip of trips) exports.push({ csv: await trip.export(), sitting: trip.story.sitting });
@@ -31,77 +40,76 @@ export async function playRoundTrips(
 class RoundTrip {
   readonly story: Story;
   readonly #node: RealNode;
-  readonly #table: string;
+  readonly #place: Place;
   readonly #path: string;
 
-  constructor(story: Story, { node, folder, table }: { node: RealNode; folder: string; table: string }) {
+  constructor(story: Story, { node, place, path }: { node: RealNode; place: Place; path: string }) {
     this.story = story;
     this.#node = node;
-    this.#table = table;
-    this.#path = join(folder, `${table}.csv`);
+    this.#place = place;
+    this.#path = path;
   }
 
   async export(): Promise<string> {
     const { rows, concurrent } = this.story;
-    await this.#load(rows);
-    await this.#node.answer(`store export ${this.#path}`);
-    if (concurrent.length > 0) await this.#load(withEdits(rows, concurrent));
+    await this.#place.load(rows);
+    await this.#node.answer(["store export", this.#path, ...this.#place.flags].join(" "));
+    if (concurrent.length > 0) await this.#place.load(withEdits(rows, concurrent));
     return readFileSync(this.#path, "utf8");
   }
 
   /** Returns the reasons of a refusal. After one, the flags that it names must lead to the right result. */
   async import(saved: string): Promise<string[]> {
-    const { rows, edits, concurrent, sitting } = this.story;
+    const { rows, concurrent, sitting, flags } = this.story;
     writeFileSync(this.#path, saved, sitting.isWestern ? "latin1" : "utf8");
-    const command = ["store", "import", this.#path, ...this.story.flags];
+    const encoding = sitting.isWestern ? ["--encoding", "windows-1252"] : [];
+    const command = ["store", "import", this.#path, ...this.#place.flags, ...flags, ...encoding];
     const { err } = await this.#node.run(command);
-    const isRefused = err.includes("nothing was imported");
-    const context = `${JSON.stringify(this.story)}\n${saved.replace(/b1\.\S+/g, "")}\n${err}`;
-    if (isRefused) {
-      expect(await this.#rows(), context).toEqual(withEdits(rows, concurrent));
-      expect(err, context).toMatch(/line \d+: ".+" in column "\w+" .*--(decimal|date-order|converted)/);
+    const context = `${JSON.stringify(this.story)}\n${saved.replace(/b2\.\S+/g, "")}\n${err}`;
+    const refused = err.includes("nothing was imported") ? refusedIn(err) : [];
+    if (refused.length > 0) {
+      expect(await this.#place.rows(), context).toEqual(withEdits(rows, concurrent));
+      for (const { reason } of refused)
+        expect(reason, context).toMatch(
+          /^".+" in column "\w+" .*--(decimal|date-order|years-from|converted)/,
+        );
       const { decimal, order } = sitting.locale;
-      const flags = ["--decimal", decimal === "." ? "point" : "comma", "--date-order", order];
-      await this.#node.run([...command, ...flags, "--converted", "keep"]);
+      const spelling = ["--decimal", decimal === "." ? "point" : "comma", "--date-order", order];
+      await this.#node.run([...command, ...spelling, "--years-from", "1950", "--converted", "keep"]);
     }
+    const stored = await this.#place.rows();
+    expect(stored, context).toEqual(this.#meant({ stored, saved, refused }));
+    return refused.map(({ reason }) => reason);
+  }
 
-    // If both sides have changed a cell, the table's value stays.
+  /** Returns the right result. If an edit has several right values, it takes the stored one. */
+  #meant({ stored, saved, refused }: { stored: Row[]; saved: string; refused: Refused[] }): Row[] {
+    const { rows, edits, concurrent, sitting, flags } = this.story;
+    const [header, ...lines] = cellsOf(saved, sitting.delimiter);
+    // `--converted keep` leaves out the cells that the refusal has named, even real edits.
+    const isLeftOut = ({ row, field }: Edit): boolean =>
+      refused.some((each) => each.row === row && each.reason.includes(`column "${field}" may be an edit`));
+    const written = edits
+      .filter((edit) => !isLeftOut(edit))
+      .map((edit) => {
+        const { row, field, value, isText, forms = [] } = edit;
+        const others: Edit["value"][] = [
+          ...forms,
+          ...(isText || flags.includes(field) ? [lines[row]![header!.indexOf(field)]] : []),
+        ];
+        const found = stored[row]?.[field];
+        return value !== undefined && others.includes(found) ? { ...edit, value: found } : edit;
+      });
+    // If both sides have changed a cell, the store's value stays.
     const changes = concurrent.filter(({ row, field, value }) => value !== rows[row]![field]);
-    const stored = await this.#rows();
-    const meant = edits.map((edit) => {
-      const { row, field, value, misread, forms = [] } = edit;
-      // `--date-order` asks for the dates as the sheet has understood them, unless it has left the cell as it was typed.
-      const others: Edit["value"][] = isRefused && misread !== undefined ? [misread] : [...forms];
-      const found = stored[row]?.[field];
-      return value !== undefined && others.includes(found) ? { ...edit, value: found } : edit;
-    });
-    expect(stored, context).toEqual(withEdits(rows, [...meant, ...changes]));
-    if (!isRefused) return [];
-    const warnings = [...err.matchAll(/^warning: .*?: line \d+: (.+)/gm)];
-    return warnings
-      .flatMap((warning) => warning[1]!.split("; also, "))
-      .filter((each) => !CONFLICT.test(each));
+    return withEdits(rows, [...written, ...changes]);
   }
+}
 
-  async #load(rows: readonly Row[]): Promise<void> {
-    const { code, err } = await this.#node.run([
-      "load",
-      this.#table,
-      "--new",
-      ...rows.map((row) => JSON.stringify(row)),
-    ]);
-    expect(code, err).toBe(0);
-  }
-
-  /** An added row comes last, and without the id that the import has chosen. */
-  async #rows(): Promise<Row[]> {
-    const dump = JSON.parse(await this.#node.answer(`dump ${this.#table} --all --json`)) as { rows: Row[] };
-    const rows = dump.rows.map(({ $created: _created, ...row }) => row);
-    const { old = [], added = [] } = Object.groupBy(rows, ({ id }) =>
-      /^r\d\d$/.test(String(id)) ? "old" : "added",
-    );
-    return [...old, ...added.map(({ id: _id, ...fields }) => fields)];
-  }
+function refusedIn(err: string): Refused[] {
+  return [...err.matchAll(/^warning: .*?: line (\d+): (.+)/gm)].flatMap(([, line, text]) =>
+    text!.split("; also, ").map((reason) => ({ row: Number(line) - 2, reason })),
+  );
 }
 
 function withEdits(rows: readonly Row[], edits: readonly Edit[]): Row[] {

@@ -11,8 +11,8 @@ export interface Edit {
   readonly field: string;
   /** Undefined empties the cell. */
   readonly value: Value | undefined;
-  /** The date that the sheet has understood, if the person has typed it in the column's order and not in the sheet's. */
-  readonly misread?: string;
+  /** Whether the store has plain text here, so that the cell may also be stored as the sheet has saved it. */
+  readonly isText?: boolean;
   /** The same day in each form that a column of mixed dates has. */
   readonly forms?: readonly string[];
 }
@@ -26,6 +26,8 @@ export interface Story {
   readonly concurrent: readonly Edit[];
   /** The flags of each import. */
   readonly flags: readonly string[];
+  /** Whether each row is a key, with the one field `value`. */
+  readonly isOfKeys?: boolean;
 }
 
 interface ColumnKind {
@@ -35,8 +37,8 @@ interface ColumnKind {
   /** What a person types for the value. The default is the value itself. */
   readonly type?: (value: Value, locale: Locale, random: RandomNumber) => string;
   readonly formats?: readonly Format[];
-  /** The order of a column whose dates have slashes. */
-  readonly order?: Locale["order"];
+  /** Dates that are not in ISO 8601 are plain text. */
+  readonly isText?: boolean;
   readonly formsOf?: (value: Value) => string[];
 }
 
@@ -87,8 +89,8 @@ const KINDS: Readonly<Record<string, ColumnKind>> = {
   },
   count: { draw: whole, type: typeNumber, formats: ["thousands", "currency"] },
   day: { draw: dateIn("Y-m-d"), type: typeDate(/(?<y>.+)-(?<m>.+)-(?<d>.+)/), formats: ["date"] },
-  dotted: { draw: dateIn("d.m.y"), type: typeDate(/(?<d>.+)\.(?<m>.+)\.(?<y>.+)/) },
-  english: { draw: dateIn("d/m/Y"), order: "dmy" },
+  dotted: { draw: dateIn("d.m.y"), type: typeDate(/(?<d>.+)\.(?<m>.+)\.(?<y>.+)/), isText: true },
+  english: { draw: dateIn("d/m/Y"), isText: true },
   huge: {
     draw: (random) => 1.234_567_890_123_456_7e19 * (1 + random(8)),
     drawEdit: whole,
@@ -100,6 +102,7 @@ const KINDS: Readonly<Record<string, ColumnKind>> = {
     type: typeDate(/(?<y>.+)-(?<m>.+)-(?<d>.+)/),
     formats: ["date"],
     formsOf: formsOfDay,
+    isText: true,
   },
   name: { draw: (random) => pick(random, ["Tea", "Jam, red", "Éclair", "No; never"]) },
   paid: { draw: (random) => random(2) === 0 },
@@ -109,7 +112,7 @@ const KINDS: Readonly<Record<string, ColumnKind>> = {
     drawEdit: (random) => 20 + random(9),
     formats: ["currency"],
   },
-  usa: { draw: dateIn("m/d/Y"), order: "mdy" },
+  usa: { draw: dateIn("m/d/Y"), isText: true },
   weight: { draw: (random) => random(5000) / 1000, type: typeNumber },
 };
 
@@ -117,6 +120,11 @@ const KINDS: Readonly<Record<string, ColumnKind>> = {
 function mayShow(before: Value | undefined, value: Value | undefined): boolean {
   if (typeof before !== "number") return value === before;
   return value === before || [0, 1, 2].some((count) => value === Number(before.toFixed(count)));
+}
+
+/** The person only opens and saves the file. */
+export function withoutEdits(story: Story): Story {
+  return { ...story, edits: [], sitting: { ...story.sitting, typed: [], formats: new Map() } };
 }
 
 /** A script writes each value as the table has it, and has no formats. Only the delimiter of its sitting counts. */
@@ -127,9 +135,53 @@ export function drawScriptStory(random: RandomNumber): Story {
   return { ...story, sitting: { ...sitting, typed, delimiter: pick(random, [",", "\t"] as const) } };
 }
 
+/** Each cell of a small table becomes a key, so the one column of values may mix all kinds. */
+export function drawKeyStory(random: RandomNumber, locale: Locale): Story {
+  const drawn = Array.from({ length: 1 + random(2) }, () => pick(random, Object.keys(KINDS)));
+  const fields = [...new Set(drawn)].toSorted();
+  const table = storyOf(random, locale, { fields, rowCountMax: 8 });
+  const idOf = (row: number, field: string): string => `r${10 + row}/${field}`;
+  const rows = table.rows.flatMap((row, at) =>
+    fields.flatMap((field) => (field in row ? { id: idOf(at, field), value: String(row[field]) } : [])),
+  );
+  const ids = [
+    ...new Set([...rows.map(({ id }) => id), ...table.edits.map(({ row, field }) => idOf(row, field))]),
+  ];
+  const ofKey = ({ row, field, value = "", forms = [] }: Edit): Edit => ({
+    row: ids.indexOf(idOf(row, field)),
+    field: "value",
+    value: String(value),
+    isText: true,
+    forms,
+  });
+  const newKeys = ids.map((value, row) => ({ row, field: "id", value })).slice(rows.length);
+  const edits = table.edits.map(ofKey);
+  const typed = [
+    ...newKeys.map(({ row, value }) => ({ row: 1 + row, column: 0, text: value })),
+    ...table.sitting.typed.map(({ text }, at) => ({ row: 1 + edits[at]!.row, column: 1, text })),
+  ];
+  const formats = fields.length === 1 ? table.sitting.formats : new Map();
+  return {
+    rows,
+    sitting: { ...table.sitting, typed, formats },
+    edits: [...newKeys, ...edits],
+    concurrent: table.concurrent.map(ofKey).filter(({ row }) => row in rows),
+    flags: [],
+    isOfKeys: true,
+  };
+}
+
 export function drawStory(random: RandomNumber, locale: Locale): Story {
   const fields = Object.keys(KINDS).filter((field) => field === "name" || random(3) === 0);
-  const rows = Array.from({ length: 1 + random(12) }, (_, at): Row => {
+  return storyOf(random, locale, { fields, rowCountMax: 12 });
+}
+
+function storyOf(
+  random: RandomNumber,
+  locale: Locale,
+  { fields, rowCountMax }: { fields: readonly string[]; rowCountMax: number },
+): Story {
+  const rows = Array.from({ length: 1 + random(rowCountMax) }, (_, at): Row => {
     const filled = fields.filter(() => at === 0 || random(10) > 0);
     return {
       id: `r${10 + at}`,
@@ -138,11 +190,9 @@ export function drawStory(random: RandomNumber, locale: Locale): Story {
   });
   const drawEdits = (row: number, isEdited: () => boolean): Edit[] =>
     fields.filter(isEdited).map((field) => {
-      const { draw, drawEdit = draw, order = locale.order, formsOf } = KINDS[field]!;
+      const { draw, drawEdit = draw, isText = false, formsOf } = KINDS[field]!;
       const value = drawEdit(random);
-      if (formsOf !== undefined) return { row, field, value, forms: formsOf(value) };
-      if (order === locale.order) return { row, field, value };
-      return { row, field, value, misread: String(value).replace(/^(..)\/(..)/, "$2/$1") };
+      return { row, field, value, isText, forms: formsOf?.(value) ?? [] };
     });
 
   const changes = rows.flatMap((_row, at) => drawEdits(at, () => random(8) === 0));

@@ -1,7 +1,7 @@
 /** A model of a spreadsheet whose respellings the import does not know, and the tables that it may damage. */
 import { seededRandom, type RandomNumber } from "@lattice/testkit";
 import { SEED } from "../../../../test/harness/effort.ts";
-import { csvLine } from "../../src/transfer/csv/write-csv.ts";
+import { csvLine } from "@lattice/transfer";
 import { cellsOf } from "./model-sheet.ts";
 import type { Locale, OpenedExport, Spreadsheet } from "./sitting.ts";
 import { pick, type Edit, type Story } from "./story.ts";
@@ -86,11 +86,11 @@ export function drawFragileStory(random: RandomNumber, locale: Locale): Story {
 }
 
 /** It respells half of the untouched cells, and saves the typed ones as they are. */
-export const strangeSheet: Spreadsheet = (exports) =>
-  Promise.all(exports.map((each, at) => save(each, seededRandom(SEED + at))));
+export const strangeSheet: Spreadsheet = async (exports) =>
+  exports.map((each, at) => save(each, seededRandom(SEED + at)));
 
-async function save({ csv, sitting }: OpenedExport, random: RandomNumber): Promise<string> {
-  const [header, ...lines] = await cellsOf(csv, ",");
+function save({ csv, sitting }: OpenedExport, random: RandomNumber): string {
+  const [header, ...lines] = cellsOf(csv, ",");
   const respell = (cell: string, at: number): string => {
     const kind = KINDS[header![at]!];
     return kind === undefined || random(2) === 0 ? cell : pick(random, kind.respellings)(cell, random);

@@ -13,7 +13,7 @@ import { withCalls } from "./account/device-calls.ts";
 import type { App } from "./app.ts";
 import { invalid } from "./schema/table-schema.ts";
 import { TABLES_CHILD } from "./tables-store.ts";
-import { settleReads } from "./team-parts.ts";
+import { settleReads } from "./open-teams.ts";
 import type { AppSchema, Team } from "./team.ts";
 
 /** As for a team on a keeper. */

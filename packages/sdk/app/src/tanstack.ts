@@ -5,6 +5,7 @@
  * collection, and its handlers turn the collection's mutations into writes to the table. The file imports
  * only the types of that library, which is an optional peer.
  */
+import { instantOf } from "@lattice/rows/client";
 import type { CollectionConfig, PendingMutation } from "@tanstack/db";
 import type { Fields, RichTextField } from "./schema/fields.ts";
 import type { Query, Row } from "./schema/row-types.ts";
@@ -74,7 +75,24 @@ export function collectionOptions<Tables extends object, Name extends keyof Tabl
   const sync: Sync = { rowUpdateMode: "full", sync: syncOf(table, query as Query<Fields>) };
   sourceBySync.set(sync, { writer: sourceOfTable(table)?.writer, table });
   const handlers = { onInsert: persist, onUpdate: persist, onDelete: persist };
-  return { getKey: ({ id }) => id, syncMode, sync: sync as never, ...handlers };
+  return { getKey: ({ id }) => id, syncMode, sync: sync as never, ...handlers, ...collationOf(table) };
+}
+
+/** TanStack DB has one order of texts for a whole collection. This one differs from its default only for times. */
+function collationOf(table: Table): Pick<CollectionConfig, "defaultStringCollation"> {
+  const schema = sourceOfTable(table)?.schema;
+  const hasTimes = Object.keys(table.fields).some((name) => schema?.isTime(name));
+  return hasTimes ? { defaultStringCollation: { stringSort: "custom", compare: compareWithTimes } } : {};
+}
+
+function compareWithTimes(a: string, b: string): number {
+  return sortKeyOf(a).localeCompare(sortKeyOf(b));
+}
+
+/** An instant beyond the year 9999 starts with ":", which a language would sort before the digits. */
+function sortKeyOf(text: string): string {
+  const instant = instantOf(text);
+  return instant === text ? text : instant.replace(/^:/, "9999:");
 }
 
 /** The `mutationFn` of a transaction. All its mutations become one write, so they must belong to one team. */

@@ -11,6 +11,7 @@ import type { RowsClient } from "@lattice/rows/client";
 import { liveOf } from "@lattice/store/live";
 import { copyTeam } from "./account/copy-team.ts";
 import { destroy, leave } from "./account/end-team.ts";
+import { whileEnding } from "./account/team-ending.ts";
 import { liveActivity } from "./activity/live-activity.ts";
 import { TEAM_RULES } from "./app-rules.ts";
 import { NO_CIRCLES } from "./circles/no-circles.ts";
@@ -20,6 +21,7 @@ import { withTeam } from "./devices/team-address.ts";
 import { saveLeftMarks } from "./news/table-news.ts";
 import { notify } from "./notices/notify.ts";
 import { onNoticeOf } from "./notices/on-notice.ts";
+import { openTeamsOf, saveEdits } from "./open-teams.ts";
 import type { Person } from "./people/people.ts";
 import { Presence } from "./people/presence.ts";
 import { previewedLiveOf } from "./preview/previewed-live.ts";
@@ -28,7 +30,7 @@ import { derived } from "./reading/derived.ts";
 import { invalid } from "./schema/table-schema.ts";
 import { tablesOf } from "./tables/tables-of.ts";
 import type { TeamOptions } from "./team-options.ts";
-import { openTeamsOf, saveEdits, whileEnding, type TeamParts } from "./team-parts.ts";
+import type { TeamParts } from "./team-parts.ts";
 import type { Team } from "./team.ts";
 import { undoScopesOf } from "./writing/undo-scope.ts";
 
@@ -80,7 +82,7 @@ export function teamOf(
       return await emptyTrash(parts, options);
     },
     async moveOldRows(options) {
-      const { moveOldRows } = await import("./tables/move-old-rows.ts");
+      const { moveOldRows } = await import("./moving/move-old-rows.ts");
       return await moveOldRows(parts, options);
     },
     async upload(content, { name = fileNameOf(content), ...options } = {}) {
@@ -150,7 +152,7 @@ export function teamOf(
       [status, localChanges, { watch: deleted.orphans.subscribe }, parts.oldTables],
       () => parts.teamStatus,
     ),
-    end: live([members, status, localChanges], () => parts.end),
+    end: live([parts.ending, localChanges], () => parts.ending.end),
     flush: () => parts.flush(),
     async confirmed(options) {
       // `flush` never rejects. `save` does if a rich text's edits are refused, since no member could then confirm them.

@@ -8,36 +8,32 @@
  *
  * A *slice* is the first rows of one query. Each *group* of tables has a follower, which keeps its slices current
  * through one stream, and applies each *step* of that stream to all of them at once. Its *position* is the point in the
- * node's log that the last step has reached. A write is *unsaved* until it is on this device's disk.
+ * node's log that the last step has reached. A write is *unsaved* until it is on this device's disk. A *preview* has
+ * the rows that the app has saved when it last ran.
  */
 import type { Holding, MemberInfo, StoreHandle, StoreStatus } from "@lattice/handle";
-import { fromHex, LatticeError, type PubKey, type Reason } from "@lattice/model";
-import {
-  forbiddenText,
-  mayWriteRow,
-  rowsV1,
-  storedName,
-  type RowsClient,
-  type TableRelations,
-} from "@lattice/rows/client";
+import { fromHex, LatticeError, type Reason } from "@lattice/model";
+import { rowsV1, type RowsClient, type TableRelations } from "@lattice/rows/client";
 import { Listeners } from "@lattice/store/live";
+import { TeamEnding } from "./account/team-ending.ts";
 import type { Download } from "./content/stored-file.ts";
 import { Texts } from "./content/texts.ts";
 import { withFileNames } from "./content/with-file-names.ts";
-import { LATE_PREVIEW_MS } from "./limits.ts";
 import { CopiedAuthors } from "./people/copied-authors.ts";
 import { Holders } from "./people/holders.ts";
 import { People } from "./people/people.ts";
-import { keyOf, savedSlice, type SavedPreview } from "./preview/saved-preview.ts";
-import type { RowSlice, SavedSlice } from "./reading/row-slice.ts";
+import type { SavedPreview } from "./preview/saved-preview.ts";
+import { SavedRows } from "./preview/saved-rows.ts";
+import type { RowSlice } from "./reading/row-slice.ts";
 import { Watched } from "./reading/watched.ts";
 import type { TableSchema } from "./schema/table-schema.ts";
 import { OldTables } from "./tables/old-tables.ts";
 import { TableGroup, type GroupOptions, type GroupServices } from "./tables/table-group.ts";
-import { teamEndOf, teamStatusOf, UNKNOWN_STATUS } from "./team-status.ts";
-import type { TeamEnd, TeamStatus } from "./team.ts";
+import { teamStatusOf, UNKNOWN_STATUS } from "./team-status.ts";
+import type { TeamStatus } from "./team.ts";
 import type { OwnStore } from "./types/own-store.ts";
 import { afterWrites } from "./writing/after-writes.ts";
+import { assertMayWrite } from "./writing/assert-may-write.ts";
 import { targetOf } from "./writing/field-edit.ts";
 import { heldEdits } from "./writing/held-edits.ts";
 import { undoStepOf, type UndoStep } from "./writing/undo-step.ts";
@@ -64,55 +60,14 @@ export interface TeamExtension {
   readonly catchUp: () => Promise<void>;
   /** Names the tables of all circles at once, even of those that this person cannot read. */
   readonly everyTable: () => Pick<GroupOptions, "client" | "schemas">;
+  /** Resolves to the tables of each circle that this device is in. */
+  readonly ownTables: () => Promise<GroupOptions[]>;
   /** Says which refs cascade in each circle. */
   readonly relations: () => TableRelations[];
 }
 
 /** The teams that are open in this program. They may hold edits that their node does not have yet. */
-const openTeams = new Set<TeamParts>();
-
-/**
- * Writes the edits of all open teams, before a call that concerns the whole device. Without `force`, throws if a rich
- * text cannot be saved: `texts.save` rejects then, and `texts.flush` does not. Only rich texts keep a refused edit.
- * Other failed writes are gone and have been reported, so they stop nothing.
- */
-export async function saveEdits({ force }: { readonly force?: boolean | undefined } = {}): Promise<void> {
-  for (const { texts, writer, inOwnStores, saveOthers } of openTeams) {
-    const savingTexts = force === true ? texts.flush() : texts.save();
-    await Promise.all([writer.flush(), inOwnStores("save"), savingTexts, saveOthers()]);
-  }
-}
-
-/** The open teams of one app, which is known by its schemas. */
-export function openTeamsOf({ schemas }: PartsOptions): TeamParts[] {
-  return [...openTeams].filter(({ tables }) => tables.options.schemas === schemas);
-}
-
-/**
- * Runs a call with which the user ends these teams, so that their `end` does not report the result as news. The node's
- * streams may report it even after the call, so only a failure undoes that.
- */
-export async function whileEnding<Result>(
-  teams: readonly TeamParts[],
-  call: () => Promise<Result>,
-): Promise<Result> {
-  const releases = teams.map((team) => team.holdEnd());
-  try {
-    return await call();
-  } catch (error) {
-    for (const release of releases) release();
-    throw error;
-  }
-}
-
-/**
- * Waits until a team's totals and other live reads are current. Only tests do that, because it is too slow for each
- * `flush`.
- */
-export async function settleReads(team: Pick<TeamParts, "store">): Promise<void> {
-  for (const { store, groups, oldTables } of openTeams)
-    if (store === team.store) await Promise.all([...groups, oldTables].map(({ reads }) => reads.settled()));
-}
+export const openTeams = new Set<TeamParts>();
 
 export class TeamParts implements TeamStores {
   readonly store: StoreHandle<RowsClient>;
@@ -145,6 +100,7 @@ export class TeamParts implements TeamStores {
   readonly holdings: Watched<Holding[]>;
   /** The node's status of the root store, which covers its children too. Apps get `teamStatus`. */
   readonly status: Watched<StoreStatus>;
+  readonly ending: TeamEnding;
 
   /** The team's own tables. Only their rows go into a preview. */
   readonly tables: TableGroup;
@@ -164,12 +120,6 @@ export class TeamParts implements TeamStores {
   readonly #services: GroupServices;
   /** By the stored name of each table. */
   readonly #groupByTable = new Map<string, TableGroup>();
-  /** The *preview*: the rows that the app has saved when it last ran, if the team was opened with them. */
-  readonly #preview: SavedPreview | undefined;
-  /** Each list continues from the preview only once, because the changes since then grow. */
-  readonly #continuedLists = new Set<string>();
-  /** When the stores were open, by `performance.now()`. */
-  #openedMs: number | undefined;
   /** The unsaved writes that `writer` does not count: those of rich texts and of `ownStores`. */
   #otherUnsavedCount = 0;
   /** While this is set, only the node refuses a write for the device's role. Its first refusal ends that. */
@@ -178,8 +128,6 @@ export class TeamParts implements TeamStores {
   #whenClosed: Promise<void> | undefined;
   #closeReason: LatticeError | undefined;
   readonly #copiedAuthors: CopiedAuthors;
-  /** Set while `end` keeps its value; see `whileEnding`. */
-  #heldEnd: { readonly end: TeamEnd | undefined } | undefined;
 
   constructor(
     { store, tablesStore }: TeamStores,
@@ -190,11 +138,9 @@ export class TeamParts implements TeamStores {
     openTeams.add(this);
     this.store = store;
     this.tablesStore = tablesStore;
-    this.#preview = preview;
     this.#mayHaveNewRole = mayHaveNewRole;
     this.opened = opening ?? Promise.resolve();
-    const noteOpened = (): void => void (this.#openedMs = performance.now());
-    this.opened.then(noteOpened, noteOpened);
+    const savedRows = preview && new SavedRows(preview, this.opened);
     const { client } = tablesStore;
     const { closed, people, listeners } = this;
 
@@ -230,6 +176,7 @@ export class TeamParts implements TeamStores {
       stream: (signal) => withFileNames(store.watchStatus({ signal }), client, schemas),
       closed,
     });
+    this.ending = new TeamEnding(this);
 
     this.download = (file, options) => tablesStore.downloadFile(file, options);
     this.writer = this.#newWriter();
@@ -245,8 +192,8 @@ export class TeamParts implements TeamStores {
       closed,
       previews: {
         position: preview?.position,
-        previewOf: (slice) => this.#previewOf(slice),
-        savedListOf: (slice) => this.#savedListOf(slice),
+        previewOf: (slice) => savedRows?.forQuery(slice, this.tables.follower.position),
+        savedListOf: (slice) => savedRows?.forList(slice),
         onSliceEnd: (slice, isLive) => this.sliceEnds.forEach((listener) => listener(slice, isLive)),
         onStep: () => this.steps.notify(),
       },
@@ -277,22 +224,6 @@ export class TeamParts implements TeamStores {
       ),
       otherProblems: [...orphans, ...this.oldTables.problems, ...(this.extension?.problems() ?? [])],
     });
-  }
-
-  get end(): TeamEnd | undefined {
-    if (this.#heldEnd !== undefined) return this.#heldEnd.end;
-    // The app's own `close` fails the live values too.
-    const error = this.closed.aborted ? undefined : this.members.read().error;
-    return teamEndOf(this.status.read().value, error);
-  }
-
-  /** Keeps the value of `end` until the returned function is called. */
-  holdEnd(): () => void {
-    this.#heldEnd = { end: this.end };
-    return () => {
-      this.#heldEnd = undefined;
-      this.listeners.notify();
-    };
   }
 
   /**
@@ -438,27 +369,6 @@ export class TeamParts implements TeamStores {
     });
   }
 
-  /** Returns the saved rows with which a new query starts, unless they may be too old. */
-  #previewOf(slice: RowSlice): SavedSlice | undefined {
-    const preview = this.#preview;
-    if (preview === undefined) return undefined;
-
-    // An equal position shows that the follower has seen no change. But it follows only tables with a slice, so another
-    // table can lose a row unnoticed. The saved rows therefore count only for a short time once the node runs.
-    const runningMs = this.#openedMs === undefined ? 0 : performance.now() - this.#openedMs;
-    const isUsable =
-      (preview.position ?? "") === this.tables.follower.position && runningMs < LATE_PREVIEW_MS;
-    return isUsable ? savedSlice(preview, slice) : undefined;
-  }
-
-  /** Returns the saved rows from which a `list` continues. Nobody sees them before that, so their age does not matter. */
-  #savedListOf(slice: RowSlice): SavedSlice | undefined {
-    const saved = this.#preview && savedSlice(this.#preview, slice);
-    if (saved?.position === undefined || this.#continuedLists.has(keyOf(slice))) return undefined;
-    this.#continuedLists.add(keyOf(slice));
-    return saved;
-  }
-
   #noteMembers(infos: readonly MemberInfo[]): void {
     const haveDevicesChanged = this.people.update(infos);
     if (haveDevicesChanged) for (const group of this.groups) group.noteDevices();
@@ -493,26 +403,11 @@ export class TeamParts implements TeamStores {
     return this.#groupByTable.get(change.table)!.queries.get(change.table)!.show(own);
   }
 
-  /**
-   * Throws if the team is closing, or if this device's role or the table's write rule forbids the change. The node
-   * would refuse such a change too, but only after the app has shown it. A device without a role is no longer a member,
-   * and is left to get the node's error.
-   */
   #assertWritable(change: rowsV1.Change): void {
     if (this.#closeReason !== undefined) throw this.#closeReason;
-
-    const { role: knownRole, id } = this.people.me();
-    const role = this.#mayHaveNewRole ? undefined : knownRole;
-    if (role === "reader")
-      throw new LatticeError(
-        "permission-denied",
-        "this device may only read: ask an admin for the role writer",
-      );
-    const { schemas, assertWritable } = this.#groupByTable.get(change.table)!.options;
-    assertWritable?.(change);
-    if (role === undefined || mayWriteRow(change, { role, people: [fromHex(id) as PubKey] })) return;
-    const { name, rule } = schemas.find((schema) => schema.storedName === change.table)!;
-    throw new LatticeError("permission-denied", forbiddenText({ ...change, table: storedName(name, rule) }));
+    const { role, id } = this.people.me();
+    const { options } = this.#groupByTable.get(change.table)!;
+    assertMayWrite(change, { role: this.#mayHaveNewRole ? undefined : role, id }, options);
   }
 
   /**

@@ -1,12 +1,12 @@
 /**
- * Computes the values of `team.status` and `team.end`. The status is that of the node, corrected by what only the app
+ * Computes the value of `team.status`. That is the status of the node, corrected by what only the app
  * knows: the edits that have not reached the node, and the rows that are a problem under the app's schema.
  */
-import { problemIn, problemOf, type StoreStatus } from "@lattice/handle";
-import { coded, counted, type LatticeError, type Reason } from "@lattice/model";
+import { problemIn, type StoreStatus } from "@lattice/handle";
+import { coded, counted, type Reason } from "@lattice/model";
 import { INVALID_ID_COUNT_MAX } from "./limits.ts";
 import type { Watched } from "./reading/watched.ts";
-import type { TeamEnd, TeamStatus } from "./team.ts";
+import type { TeamStatus } from "./team.ts";
 
 /**
  * The node's status until its first report. It says "member", because any other value would make `team.me` lose its
@@ -67,13 +67,6 @@ export function teamStatusOf(
     isSaved:
       isCurrent && status.membership !== "deleted" && unconfirmedCount + status.unconfirmedFileCount === 0,
   };
-}
-
-/** `error` is that of the team's live values. It has `details.opening` if the team has had only a preview. */
-export function teamEndOf({ membership }: StoreStatus, error: LatticeError | undefined): TeamEnd | undefined {
-  if (membership === "deleted" || (error && problemOf(error).code === "team-deleted")) return "deleted";
-  if (error?.code === "closed" && error.details["opening"] === undefined) return "closed";
-  return membership === "left" || membership === "removed" ? "removed" : undefined;
 }
 
 /**

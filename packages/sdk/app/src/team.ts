@@ -209,8 +209,9 @@ export interface Team<Schema extends AppSchema = AppSchema>
    */
   readonly emptyTrash: StoreHandle<RowsClient>["erase"];
   /**
-   * For admins: moves the rows that were written under another write rule into the app's tables, and resolves to their
-   * number. If a row would replace another, it stays, and the call rejects after moving the rest. `force` replaces it.
+   * Moves the rows that were written under another write rule into the app's tables, and resolves to their number. An
+   * admin moves the team's, and each person their own in circles. If a row would replace another, it stays, and the call
+   * rejects after moving the rest. `force` replaces it.
    */
   readonly moveOldRows: (options?: {
     readonly force?: boolean | undefined;
@@ -320,7 +321,8 @@ export interface Team<Schema extends AppSchema = AppSchema>
   >;
   /**
    * For admins: makes the late writes of a person or device count again. A removal or a lower role cuts off the writes
-   * that had not arrived by then, and `status` warns of them. Resolves with their number.
+   * that had not arrived by then, and `status` warns of them. Resolves with their number, without those that
+   * nobody can read. `status` then has the problem `writes-unreadable`.
    */
   readonly keepWrites: (member: Person | MemberDevice | string) => Promise<number>;
   /**

@@ -45,10 +45,7 @@ export class TabShare extends Share {
     if (type !== KVSTORE_TYPE || method !== "Watch") return undefined;
     // The type's own message is used, so that a page without a map does not load that code.
     const event = service.methods.find(({ name }) => name === method)!.O;
-    const field = event.fields.find(({ name }) => name === "kind");
-    if (field?.kind !== "enum") return undefined;
-    const [, kinds] = field.T();
-    return event.toBinary(event.create({ kind: kinds["GAP"] }));
+    return event.toBinary(event.fromJson({ kind: "KIND_GAP" }));
   }
 
   /** Waits for a call that replaces the identity, and then ends all shares of the tab. A sign-out names the former key. */

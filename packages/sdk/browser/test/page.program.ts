@@ -1,4 +1,4 @@
-/** A small page. test/packaging/browser-bundle.test.ts checks its size. */
+/** A small page. test/packaging/browser-bundle.ci.test.ts checks its size. */
 import { join, open, takeInvite } from "@lattice/browser";
 
 const invite = takeInvite();

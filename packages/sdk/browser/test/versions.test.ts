@@ -1,4 +1,4 @@
-/** Tabs of different versions. test/released/apps/tabs.test.ts has real ones. */
+/** Tabs of different versions. test/released/apps/tabs.ci.test.ts has real ones. */
 import { HANDLE_VERSION } from "@lattice/handle";
 import { IDBFactory } from "fake-indexeddb";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";

@@ -1,4 +1,4 @@
-/** A tab whose worker fails. test/web/member/worker.test.ts has real workers. */
+/** A tab whose worker fails. test/web/member/worker.ci.test.ts has real workers. */
 import { LatticeError } from "@lattice/model";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { LOAD_RETRY_MS, PING_MS, WORKER_MISSED_PINGS_MAX, WORKER_START_MS } from "../src/limits.ts";

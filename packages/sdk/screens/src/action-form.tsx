@@ -94,7 +94,8 @@ export function ActionForm({
         </p>
       )}
       <Suspense>{inputs.length > 0 && <AddedInputs names={inputs} />}</Suspense>
-      {losses && (
+      {/* A refusal can repeat what the dry run has found. */}
+      {losses && losses !== error?.text && (
         <p role="alert" className="lattice-error">
           {losses}
         </p>

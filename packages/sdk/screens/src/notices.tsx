@@ -77,14 +77,37 @@ export function Notices({
     .filter(({ code }) => !SHOWN_ELSEWHERE.has(code) && !(isRunning && HALF_DONE.has(code)))
     .filter(({ code, data }) => code !== "team-not-kept" || !isOut(data.team));
   const wordsFor = useWords(listed, texts);
-  const shown = oneForEachCode(listed, wordsFor, (problem) => Boolean(actionFor?.(problem)));
+
+  async function keepPrivateWrites(device: string) {
+    const own = await account.open();
+    try {
+      await own?.keepWrites(device);
+    } finally {
+      await own?.close();
+    }
+  }
+
+  function buttonFor(problem: Problem) {
+    const [first] = problem.advice;
+    if (problem.code !== "writes-missed" || first?.kind !== "keep-private-writes")
+      return actionFor?.(problem);
+    return (
+      <ActionForm
+        button={texts.keepChanges(problem.data.member)}
+        look="secondary"
+        action={() => keepPrivateWrites(first.subject!)}
+      />
+    );
+  }
+
+  const shown = oneForEachCode(listed, wordsFor, (problem) => Boolean(buttonFor(problem)));
   return (
     <div className="lattice lattice-notices" aria-live="polite">
       {shown.map(({ words, problem }) => (
         <div key={words} className="lattice-notice">
           <Icon name="warning" />
           <p>{words}</p>
-          {actionFor?.(problem)}
+          {buttonFor(problem)}
         </div>
       ))}
     </div>

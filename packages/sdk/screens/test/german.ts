@@ -193,6 +193,7 @@ export const german = {
   hasDeletedAccount: "Hat das Konto gelöscht",
   formerMembers: "Nicht mehr im Team",
   readmit: "Wieder aufnehmen",
+  readmitHint: "Das geht nur, wenn das Konto noch besteht. Lade die Person sonst neu ein.",
   readmitQuestion: (name) => `${name} wieder aufnehmen?`,
 
   invitePeople: "Personen einladen",
@@ -384,6 +385,7 @@ export const german = {
   "would-cut": ({ data }) => `Das nimmt Änderungen von ${data.member} zurück (${data.count}).`,
   "only-there": ({ data }) => `Daten, die nur ${data.member} hat, gingen verloren.`,
   "joined-meanwhile": ({ data }) => `${data.member} ist vor dem Ende des Links beigetreten.`,
+  "writes-unreadable": ({ data }) => `Niemand kann ${data.count} Änderungen von ${data.member} öffnen.`,
   "writes-missed": ({ data }) => `Änderungen von ${data.member} (${data.count}) kamen zu spät.`,
   "admission-cut": ({ data }) => `Die Einladung von ${data.member} gilt nicht mehr.`,
   "clock-wrong": "Die Uhr dieses Geräts geht falsch.",
@@ -429,6 +431,7 @@ export const german = {
   "browser-too-old": "Dieser Browser ist zu alt für die App. Aktualisiere ihn oder nimm einen anderen.",
   "writes-delayed": "Die anderen sehen deine Änderungen später, weil die Uhr dieses Geräts vorging.",
   "cannot-sync": "Diese Seite kann sich nicht verbinden. Wende dich an den Support.",
+  "states-differ": ({ data }) => `${data.member} sieht andere Daten als du. Ladet die App beide neu.`,
   "keys-missing": "Manche Einträge sind erst lesbar, wenn ein anderes Mitglied online ist.",
   "files-damaged": ({ data }) =>
     `Manche Anhänge (${data.count}) sind auf diesem Gerät beschädigt oder fehlen.`,

@@ -13,28 +13,30 @@ export function authOptions(
   settings: Settings,
 ): Pick<ClusterMemberOptions, "jwt" | "isCommonNameUser" | "tokenTtlMs" | "passwordCost"> {
   const ttlSeconds = settings.integer("auth-token-ttl", { min: 0 }) ?? 0;
+  const tokenTtlMs = ttlSeconds === 0 ? undefined : ttlSeconds * 1000;
+  const jwt = jwtOptions(settings);
   return {
-    jwt: jwtOptions(settings),
+    jwt: jwt && { ...jwt, ttlMs: jwt.ttlMs ?? tokenTtlMs },
     isCommonNameUser: !settings.isLikeEtcd || settings.has("client-cert-auth"),
-    tokenTtlMs: ttlSeconds === 0 ? undefined : ttlSeconds * 1000,
+    tokenTtlMs,
     passwordCost: passwordCost(settings),
   };
 }
 
 function passwordCost(settings: Settings): number | undefined {
-  const cost = settings.integer("bcrypt-cost", { min: 4, max: 31 });
-  if (cost === undefined) return undefined;
-  if (cost > BCRYPT_COST_MAX) {
-    settings.warnings.push(
-      `${settings.origin("bcrypt-cost")}: using ${BCRYPT_COST_MAX}, because more would take too much memory for each login`,
-    );
-  }
-  return Math.min(cost, BCRYPT_COST_MAX) + COST_ABOVE_BCRYPT;
+  const cost = settings.integer("bcrypt-cost", { min: 4, max: BCRYPT_COST_MAX });
+  return cost === undefined ? undefined : cost + COST_ABOVE_BCRYPT;
 }
 
 function jwtOptions(settings: Settings): JwtOptions | undefined {
   const [kind = "simple", ...pairs] = settings.list("auth-token");
-  if (kind === "simple") return undefined;
+  if (kind === "simple" && pairs.length === 0) return undefined;
+  if (kind === "simple")
+    throw settings.invalid(
+      "auth-token",
+      "has no effect on simple tokens; remove it, or use --auth-token-ttl",
+      pairs[0],
+    );
   if (kind !== "jwt") throw settings.invalid("auth-token", "is not simple or jwt", kind);
   const options = tokenOptions(settings, pairs);
   const method = options.choice("sign-method", JWT_METHODS);

@@ -1,6 +1,7 @@
 /** The addresses on which a member serves clients. */
 import type { ClientAddress, ClusterMemberOptions } from "@lattice/cluster";
 import { UsageError } from "../../errors.ts";
+import { checkTlsIsUsed, ownUrl } from "./plain-text.ts";
 import type { Settings } from "./settings.ts";
 import { clientTls } from "./tls-options.ts";
 import { boundUrls, hostAndPort, reachableUrl, urlsOf, urlText, type Url } from "./urls.ts";
@@ -30,14 +31,13 @@ export async function clientOptions(
     return { host: url.host, port: url.port, tls: url.isTls ? tls : undefined };
   };
   const [first, ...moreClients] = all.map(addressOf);
-  const plain = all.filter(({ isTls }) => !isTls).map(urlText);
-  if (plain.length > 0 && (tls !== undefined || settings.has("client-cert-auth"))) {
-    settings.warnings.push(`clients need neither TLS nor a certificate at ${plain.join(", ")}`);
-  }
+  const metrics = boundUrls(urlsOf(settings, "listen-metrics-urls"));
+  // A certificate may be meant only for metrics, which otherwise need no TLS.
+  checkTlsIsUsed(settings, "client", [...all, ...metrics.filter(({ isTls }) => isTls)]);
   return {
     client: { ...first!, advertise: advertised(settings, main) },
     moreClients,
-    metrics: boundUrls(urlsOf(settings, "listen-metrics-urls")).map(addressOf),
+    metrics: metrics.map(addressOf),
     httpAccess: {
       hosts: settings.list("host-whitelist"),
       origins: settings.list("cors"),
@@ -50,7 +50,7 @@ function mainUrls(settings: Settings, hasTls: boolean): Url[] {
   const urls = urlsOf(settings, "listen-client-urls");
   if (urls.length > 0) return boundUrls(urls);
   const own = settings.value("client");
-  if (own !== undefined) return [{ ...hostAndPort(own), isTls: hasTls }];
+  if (own !== undefined) return [ownUrl(own, { side: "client", hasTls })];
   return [{ host: "127.0.0.1", port: CLIENT_PORT, isTls: hasTls && !settings.isLikeEtcd }];
 }
 

@@ -36,8 +36,8 @@ function parseFile(path: string): object {
   const text = Buffer.from(readNamed(path, "--config-file")).toString();
   let content: unknown;
   try {
-    // As in etcd, the last of two equal keys counts.
-    content = parse(text, { intAsBigInt: true, uniqueKeys: false, merge: true, logLevel: "error" }) ?? {};
+    // Two equal keys are an error, because a second section would replace the first with all that it protects.
+    content = parse(text, { intAsBigInt: true, merge: true, logLevel: "error" }) ?? {};
   } catch (error) {
     const [why] = (error as Error).message.split(":\n");
     throw new UsageError(`${path} is not valid YAML: ${why}`);

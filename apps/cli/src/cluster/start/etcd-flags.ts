@@ -89,10 +89,13 @@ export const ETCD_FLAGS: readonly EtcdFlag[] = [
     "InitialCorruptCheck and CompactHashCheck; the others have no effect",
   ),
   honoured("auth-token KIND", "simple, or jwt,sign-method=…,priv-key=…,pub-key=…,ttl=… (simple)"),
-  honoured("auth-token-ttl SECONDS", "lifetime of a simple token after its last use (300)"),
+  honoured(
+    "auth-token-ttl SECONDS",
+    "lifetime of a simple token after its last use, or of a JWT without ttl (300)",
+  ),
   honoured(
     "bcrypt-cost N",
-    "effort of hashing a new password; each step up to 12 doubles time and memory (10)",
+    "effort of hashing a new password, 4 to 12; each step doubles time and memory (10)",
   ),
   honoured("cert-file FILE", "server certificate for clients"),
   honoured("key-file FILE", "private key of that certificate"),

@@ -47,7 +47,19 @@ async function storesOf(settings: Settings): Promise<Pick<ClusterMemberOptions, 
   if (wanted.length + modules.length === 0) return {};
   const { loadStoreTypes, clusterStoreTypes } = await import("@lattice/runtime/offered-types");
   const storeTypes = [...clusterStoreTypes, ...(await loadStoreTypes(modules))];
-  return { storeTypes, stores: Object.fromEntries(wanted.map(storeOf)) };
+  return { storeTypes, stores: typesByName(wanted) };
+}
+
+function typesByName(wanted: readonly string[]): Readonly<Record<string, string>> {
+  const types = new Map<string, string>();
+  for (const [name, type] of wanted.map(storeOf)) {
+    if ((types.get(name) ?? type) !== type)
+      throw new UsageError(
+        `--store gives "${name}" two types: write NAME=TYPE with another name for one of them`,
+      );
+    types.set(name, type);
+  }
+  return Object.fromEntries(types);
 }
 
 /** `[NAME=]TYPE`. The default name is the part of the type after the colon. */

@@ -2,9 +2,10 @@
 import type { ClusterMemberOptions, PeerEndpoint } from "@lattice/cluster";
 import { UsageError } from "../../errors.ts";
 import { listOf } from "../endpoint-words.ts";
+import { checkTlsIsUsed, ownUrl } from "./plain-text.ts";
 import type { Settings } from "./settings.ts";
 import { peerTls } from "./tls-options.ts";
-import { boundUrls, hostAndPort, isSocket, reachableUrl, urlsOf, urlText, type Url } from "./urls.ts";
+import { boundUrls, isSocket, reachableUrl, urlsOf, urlText, type Url } from "./urls.ts";
 
 const PEER_DEFAULT: Url = { host: "localhost", port: 2380, isTls: false };
 const ETCD_TOKEN_DEFAULT = "etcd-cluster";
@@ -31,10 +32,7 @@ export async function peerOptions(
   if (secure !== undefined && tls === undefined) {
     throw new UsageError(`${urlText(secure)} needs --peer-cert-file and --peer-key-file, or --peer-auto-tls`);
   }
-  const plain = urls.filter(({ isTls }) => !isTls).map(urlText);
-  if (plain.length > 0 && (tls !== undefined || settings.has("peer-client-cert-auth"))) {
-    settings.warnings.push(`members need neither TLS nor a certificate at ${plain.join(", ")}`);
-  }
+  checkTlsIsUsed(settings, "peer", urls);
   const bound = settings.value("peer") === undefined ? boundUrls(urls) : urls;
   const listen = bound.map(({ host, port, isTls }) => ({ host, port, tls: isTls }));
   const advertise = advertised(settings, { name, urls });
@@ -57,7 +55,7 @@ export function membersOf(text: string, origin = "--initial"): Readonly<Record<s
 function listenUrls(settings: Settings, hasTls: boolean): Url[] {
   const own = settings.value("peer") ?? (settings.isLikeEtcd ? undefined : "127.0.0.1:2380");
   const listed = urlsOf(settings, "listen-peer-urls");
-  const single = own === undefined ? PEER_DEFAULT : { ...hostAndPort(own), isTls: hasTls };
+  const single = own === undefined ? PEER_DEFAULT : ownUrl(own, { side: "peer", hasTls });
   const urls = listed.length > 0 ? listed : [single];
   const socket = [...urls, ...urlsOf(settings, "initial-advertise-peer-urls")].find(isSocket);
   if (socket === undefined) return urls;
@@ -81,6 +79,7 @@ function beginning(settings: Settings, { name, advertise }: { name: string; adve
   const initial = settings.value("initial");
   const join = settings.value("join");
   const isListed = settings.value("initial-cluster") !== undefined;
+  const state = settings.choice("initial-cluster-state", ["new", "existing"]);
   if (initial !== undefined || join !== undefined || !(settings.isLikeEtcd || isListed)) {
     return {
       initial: initial === undefined ? undefined : { members: membersOf(initial), token },
@@ -88,7 +87,7 @@ function beginning(settings: Settings, { name, advertise }: { name: string; adve
     };
   }
   const members = isListed ? listedMembers(settings) : { [name]: advertise };
-  if (settings.choice("initial-cluster-state", ["new", "existing"]) !== "existing") {
+  if (state !== "existing") {
     return { initial: { members, token: token ?? ETCD_TOKEN_DEFAULT }, isLikeEtcd: true };
   }
   const others = Object.entries(members).flatMap(([each, urls]) => (each === name ? [] : listOf(urls)));

@@ -8,7 +8,7 @@ import type { Environment } from "../../world.ts";
 import { findEtcdFlag } from "./etcd-flags.ts";
 import { checkStrictly, isOwnFlag } from "./flag-words.ts";
 import { Settings, type Setting } from "./settings.ts";
-import { refuseLost, refuseMisspelt, refuseUnknownKeys } from "./vital-settings.ts";
+import { refuseLost, refuseMisspelt, refuseUnknownKeys } from "./ignored-settings.ts";
 
 /** Images and scripts set these for other purposes. */
 const OTHER_VARIABLES: ReadonlySet<string> = new Set(["ETCD_VERSION", "ETCD_UNSUPPORTED_ARCH"]);
@@ -50,20 +50,14 @@ async function fileSettings(path: string, others: readonly Setting[]): Promise<S
   const own = others.filter(({ name }) => findEtcdFlag(name) === undefined);
   const replaced = others.filter((each) => !own.includes(each) && each.name !== "config-file");
   const counted = [...known, ...own];
-  refuseUnknownKeys(unknown, counted);
+  refuseUnknownKeys(unknown);
   const lost = replaced.filter(({ origin }) => !PACKAGE_VARIABLES.has(origin));
   refuseLost(
     lost,
     counted,
     `because ${path} replaces flags and variables: move it into the file, or remove it`,
   );
-  const warnings = [
-    ...listing(`${path} replaces flags and variables, so these are ignored`, originsOf(replaced)),
-    ...listing(
-      `unknown settings in ${path} are ignored`,
-      unknown.map(({ name }) => name),
-    ),
-  ];
+  const warnings = listing(`${path} replaces flags and variables, so these are ignored`, originsOf(replaced));
   return new Settings(counted, { isLikeEtcd: true, warnings });
 }
 

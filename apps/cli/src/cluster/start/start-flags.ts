@@ -4,8 +4,16 @@ import type { Flag } from "../../line/flags.ts";
 export const START_FLAGS: readonly Flag[] = [
   { name: "name", value: "NAME", help: "name of this member, as in --initial" },
   { name: "data", value: "DIR", help: "data directory" },
-  { name: "client", value: "HOST:PORT", help: "address for clients (127.0.0.1:2379)" },
-  { name: "peer", value: "HOST:PORT", help: "address for other members (127.0.0.1:2380)" },
+  {
+    name: "client",
+    value: "HOST:PORT",
+    help: "address for clients; on a network it needs TLS or http:// (127.0.0.1:2379)",
+  },
+  {
+    name: "peer",
+    value: "HOST:PORT",
+    help: "address for other members; on a network it needs TLS or http:// (127.0.0.1:2380)",
+  },
   { name: "initial", value: "NAME=HOST:PORT,…", help: "members of a new cluster, the same on every member" },
   { name: "token", value: "TEXT", help: "distinguishes new clusters with the same addresses" },
   { name: "join", value: "HOST:PORT,…", help: "members of an existing cluster to join" },
@@ -42,7 +50,7 @@ export const START_FLAGS: readonly Flag[] = [
   { name: "peer-cert-file", value: "FILE", help: "certificate for connections between members" },
   { name: "peer-key-file", value: "FILE", help: "private key of that certificate" },
   { name: "peer-trusted-ca-file", value: "FILE", help: "CA of member certificates" },
-  { name: "peer-client-cert-auth", help: "require member certificates; always on if members use TLS" },
+  { name: "peer-client-cert-auth", help: "require member certificates; always on with --peer-cert-file" },
   { name: "etcd-flags", help: "list etcd's flags and ETCD_… variables, which work as well" },
   { name: "like-etcd", help: "use etcd's defaults, even without any of its flags and variables" },
 ];

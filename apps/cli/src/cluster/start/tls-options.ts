@@ -15,7 +15,7 @@ export async function clientTls(settings: Settings): Promise<ClientAddress["tls"
   const pair = readPair(settings, "") ?? (settings.has("auto-tls") ? await selfSigned() : undefined);
   const asks = settings.has("client-cert-auth") || settings.value("trusted-ca-file") !== undefined;
   if (pair === undefined) {
-    // As in etcd, the scheme of each URL decides. Addresses without TLS get a warning.
+    // As in etcd, the scheme of each URL decides. `checkTlsIsUsed` judges those without TLS.
     if (!asks || settings.isLikeEtcd) return undefined;
     throw new UsageError("client certificates need TLS: add --cert-file and --key-file");
   }
@@ -31,7 +31,8 @@ export async function peerTls(settings: Settings): Promise<PeerEndpoint["tls"]> 
   const asks = settings.has("peer-client-cert-auth") || settings.value("peer-trusted-ca-file") !== undefined;
   if (pair === undefined) {
     const isAutomatic = settings.has("peer-auto-tls");
-    if (asks && (isAutomatic || !settings.isLikeEtcd)) {
+    const needsFiles = asks || settings.value("peer-client-cert-file") !== undefined;
+    if (needsFiles && (isAutomatic || !settings.isLikeEtcd)) {
       throw new UsageError("member certificates need TLS: add --peer-cert-file and --peer-key-file");
     }
     if (!isAutomatic) return undefined;
@@ -39,6 +40,11 @@ export async function peerTls(settings: Settings): Promise<PeerEndpoint["tls"]> 
   }
   const ca = readPem(settings, "peer-trusted-ca-file");
   if (asks && ca === undefined) throw new UsageError("--peer-client-cert-auth needs --peer-trusted-ca-file");
+  if (ca === undefined && !settings.isLikeEtcd) {
+    throw new UsageError(
+      "without --peer-trusted-ca-file, anyone could connect as a member: add the CA of the members' certificates",
+    );
+  }
   return { ...pair, ca, admits, ...tlsPolicy(settings), dialing: readPair(settings, "peer-client-") };
 }
 

@@ -5,7 +5,7 @@ import {
   type ClusterMemberOptions,
   type StateChecks,
 } from "@lattice/cluster";
-import { HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
+import { DAY_MS, HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 import { parseGoBoolean, parseGoDurationMs } from "./go-values.ts";
 import type { Settings } from "./settings.ts";
 
@@ -23,7 +23,8 @@ export function tuningOptions(settings: Settings): Partial<ClusterMemberOptions>
     snapshotCount: settings.isLikeEtcd ? count("snapshot-count") : settings.integer("snapshot-count"),
     tailCount: count("snapshot-catchup-entries"),
     quotaBytes: quotaBytes !== undefined && quotaBytes < 0 ? Number.MAX_SAFE_INTEGER : quotaBytes,
-    electionTimeoutMs: settings.integer("election-timeout"),
+    // Timers wait several election timeouts, and fire at once if that exceeds their range.
+    electionTimeoutMs: settings.integer("election-timeout", { max: DAY_MS }),
     heartbeatMs: settings.integer("heartbeat-interval"),
     requestBytesMax: requestBytes(settings),
     streamsMax: count("max-concurrent-streams"),

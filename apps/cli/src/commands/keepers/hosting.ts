@@ -195,7 +195,7 @@ export const hostingCommands: readonly Command[] = [
     path: ["keeper", "verify"],
     json: { text: '{"problems": [{"team", "text"}]}' },
     group: "hosting",
-    summary: "Read all files of a keeper or of a backup, and name the damaged ones",
+    summary: "Read all files of a keeper or of a backup, and name the damaged or missing ones",
     flags: [DATA],
     run: async (context, args) => (await operate()).verify(context, args),
   },
@@ -204,7 +204,7 @@ export const hostingCommands: readonly Command[] = [
     json: { text: '{"generation", "team_count", "problems": [{"team", "text"}]}' },
     group: "hosting",
     summary: "Back up all teams now, and keep that as a generation",
-    flags: [DATA],
+    flags: [DATA, { name: "new", help: "begin a new backup in that directory, because the old one is lost" }],
     run: async (context, args) => (await operate()).backUp(context, args),
   },
   {

@@ -126,7 +126,10 @@ export const accountCommands: readonly Command[] = [
       { name: "name", value: "NAME", help: "your name, as the members of your teams see it" },
       SAVE_PHRASE_FLAG,
       ...phraseFlags("use the phrase that you already have"),
-      { name: "force", help: "add a new phrase to stores that have another" },
+      {
+        name: "force",
+        help: "add a new phrase to stores that have another, or go on while a keeper is unreachable",
+      },
       { name: "keeper", value: "TOKEN", help: "give the account itself to this keeper" },
     ],
     secret: true,

@@ -18,13 +18,14 @@ import { pageAddress } from "../devices/page-address.ts";
 import { passkeyCalls } from "../passkeys/passkey-calls.ts";
 import { invalid } from "../schema/table-schema.ts";
 import { saveLeftMarks } from "../news/table-news.ts";
-import { openTeamsOf, saveEdits, whileEnding } from "../team-parts.ts";
+import { openTeamsOf, saveEdits } from "../open-teams.ts";
 import { withProgress } from "../with-progress.ts";
 import { withRetries } from "../with-retries.ts";
 import { accountAccess, NO_STORE, type AccountAccess, type AccountHost } from "./account-access.ts";
 import type { Account, RecoverOptions, RemoveFromAccountOptions, WithAccount } from "./account.ts";
 import { withCalls } from "./device-calls.ts";
 import { openPrivateTables } from "./open-private-tables.ts";
+import { whileEnding } from "./team-ending.ts";
 
 /** The calls without the live values, which `app-account.ts` adds. */
 type AccountCalls = Omit<Account, "status" | "isSaved"> & Pick<WithAccount, "joinAccount" | "recover">;

@@ -38,6 +38,7 @@ export type PrivateTables<Schema extends AppSchema = AppSchema> = Pick<
   | "undo"
   | "orphans"
   | "moveOldRows"
+  | "keepWrites"
   | "redo"
   | "history"
   | "undoScope"
@@ -169,8 +170,9 @@ export interface Account<Schema extends AppSchema = AppSchema> {
     options?: SignalOptions,
   ) => Promise<{ readonly name: string; readonly isDone: boolean }>;
   /**
-   * Removes a device from the account and all teams, and with `since` also those that it has added. If the call throws
-   * halfway, repeat it to finish. `problemOf(error).warnings` then has its warnings.
+   * Removes a device from the account and all teams, and with `since` also those that it has added. If a team would
+   * lose data, the call needs `force`, and changes nothing without it. If it throws halfway, repeat it to finish.
+   * `problemOf(error).warnings` then has its warnings.
    */
   readonly removeDevice: (
     device: AccountDevice | string,
@@ -183,7 +185,8 @@ export interface Account<Schema extends AppSchema = AppSchema> {
   readonly leave: (team: TeamInfo | string, options?: LeaveChoices) => Promise<Problem[]>;
   /**
    * Adds this device's teams from before the app had accounts to the account. A keeper normally holds an account for
-   * one of its teams. With a keeper's `token`, the account stays there even without any team.
+   * one of its teams. With a keeper's `token`, the account stays there even without any team. With a `phrase`, it rejects
+   * while a keeper that may have that phrase's account is unreachable, unless it has `force`.
    */
   readonly save: (options?: Forced & { readonly token?: string | undefined }) => Promise<Problem[]>;
   /**

@@ -21,10 +21,27 @@ import { accountCalls } from "./account-calls.ts";
 import type { WithAccount } from "./account.ts";
 import { watchAccount } from "./watch-account.ts";
 
+/** The status until the node has reported, and after a sign-out. */
+const NO_ACCOUNT: AccountStatus = {
+  state: "none",
+  name: "",
+  isPhraseSaved: false,
+  passkeyCount: 0,
+  isOnline: false,
+  isSaved: false,
+  teams: [],
+  devices: [],
+  problems: [],
+};
+
 /** Starts nothing: the node runs only during a call, or while the app watches a live value. */
 export function appAccount(host: AccountHost): WithAccount {
-  const { joinAccount, recover, ...methods } = accountCalls(host);
   const ofNode = watchedStatus(host);
+  const { joinAccount, recover, ...methods } = accountCalls({
+    ...host,
+    // The next node needs a moment to start. Until then, the status would still name the person who has signed out.
+    holdCallsDuring: (signOut) => host.holdCallsDuring(signOut).then(() => ofNode.refresh(NO_ACCOUNT)),
+  });
   const status = derived([ofNode, heldEdits, heldMarks], () =>
     withHeldMarks(withUnsaved(ofNode.read().value, heldEdits.ids())),
   );
@@ -71,18 +88,7 @@ function watchedStatus(host: AccountHost): Watched<AccountStatus> {
   const { signal: neverAborted } = new AbortController();
 
   const status = new Watched<AccountStatus>({
-    // This is the value until the node has reported.
-    empty: {
-      state: "none",
-      name: "",
-      isPhraseSaved: false,
-      passkeyCount: 0,
-      isOnline: false,
-      isSaved: false,
-      teams: [],
-      devices: [],
-      problems: [],
-    },
+    empty: NO_ACCOUNT,
     async *stream(signal) {
       // The listener exists only while the status is watched, so the shared set holds on to no unused app.
       afterWrites.add(onWrite);

@@ -9,9 +9,10 @@
  */
 import type { Calls, Device, Problem } from "@lattice/handle";
 import type { PreviewPlace } from "../preview/saved-preview.ts";
-import { whileEnding, type TeamParts } from "../team-parts.ts";
+import type { TeamParts } from "../team-parts.ts";
 import type { Team } from "../team.ts";
 import { withCalls } from "./device-calls.ts";
+import { whileEnding } from "./team-ending.ts";
 
 interface OpenTeam {
   readonly device: Device;

@@ -100,6 +100,21 @@ class OpenCircles implements TeamExtension {
     return { client: parts.tablesStore.client, schemas: circleSchemasOf(app) };
   }
 
+  async ownTables(): ReturnType<TeamExtension["ownTables"]> {
+    const { app, parts, list } = this.#host;
+    await list.catchUp();
+    const { value, error } = list.read();
+    if (error !== undefined) throw error;
+    return [...value.values()]
+      .filter(({ isInside }) => isInside)
+      .map((info) => ({
+        client: parts.tablesStore.client,
+        closed: parts.closed,
+        schemas: circleSchemasOf(app, addressOf(info)),
+        origin: { circleId: info.id },
+      }));
+  }
+
   relations(): ReturnType<TeamExtension["relations"]> {
     return circleRelationsOf(this.#host.app);
   }

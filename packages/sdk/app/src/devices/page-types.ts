@@ -6,7 +6,12 @@
  */
 import * as own from "@lattice/app/own-types";
 import { rows } from "@lattice/rows";
-import { isStoreType, type StoreType } from "@lattice/store";
+import { typesAmong, type StoreType } from "@lattice/store";
 
-/** The app's module may export other values too. */
-export const types: readonly StoreType[] = [rows, ...Object.values<unknown>(own).filter(isStoreType)];
+/** `id` changes with the code of the types, as far as the caller can tell. */
+export function pageTypes(id = ""): readonly StoreType[] {
+  // The app's module may export other values too. The development server of `@lattice/vite` adds this symbol.
+  const exported = Object.values<unknown>(own);
+  const build = { id, isInDevelopment: exported.includes(Symbol.for("lattice.development")) };
+  return [rows, ...typesAmong(exported).map((type) => ({ ...type, build }))];
+}

@@ -41,7 +41,7 @@ export async function defaultDevice(
     // Bundlers find a worker by exactly this form of expression. The name is that of the built file.
     worker: () => new Worker(new URL("./page-worker.js", import.meta.url), { type: "module" }),
     // The page needs the code of the types only if the worker fails.
-    types: async () => (await import("./page-types.ts")).types,
+    types: async () => (await import("./page-types.ts")).pageTypes(),
   });
   return withLastTeam(device, lastTeamKey(database), () => localStorage);
 }

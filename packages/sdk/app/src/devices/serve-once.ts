@@ -6,12 +6,13 @@
  * flag here keeps a second listener from starting a second node.
  */
 import { serve } from "@lattice/browser/worker";
-import { types } from "./page-types.ts";
+import { pageTypes } from "./page-types.ts";
 
 let isServing = false;
 
 export function serveOnce(): void {
   if (isServing) return;
-  serve({ types });
+  // A bundler names the worker by a hash, which also covers the files that it imports.
+  serve({ types: pageTypes(location.href) });
   isServing = true;
 }

@@ -5,7 +5,7 @@
  * and the app does not declare it. Its rows must not show, because they were not written under the present rule.
  */
 import { coded, counted, type Reason } from "@lattice/model";
-import { shownName, splitName, storedName, WRITE_RULES, type rowsV1 } from "@lattice/rows/client";
+import { shownName, splitName, storedName, WRITE_RULES } from "@lattice/rows/client";
 import type { Live } from "@lattice/store/live";
 import { LiveReads } from "../reading/live-reads.ts";
 import type { TableSchema } from "../schema/table-schema.ts";
@@ -38,28 +38,13 @@ export function possibleOldTables(group: GroupOptions): OldTable[] {
     .filter(({ lastingName }) => !declared.has(lastingName));
 }
 
-/** Keeps those that have rows, even if deleted parents hide them all. */
-export async function withRows(client: Client, possible: readonly OldTable[]): Promise<OldTable[]> {
+/** Keeps those that the node lists. */
+async function withRows(client: Client, possible: readonly OldTable[]): Promise<OldTable[]> {
   // The node lists the tables of circles only for their prefix.
   const prefixes = new Set(possible.map(({ lastingName }) => (lastingName.startsWith("$") ? "$" : "")));
   const replies = await Promise.all(Array.from(prefixes, (prefix) => client.tables({ prefix })));
   const listed = new Set(replies.flatMap(({ tables }) => tables.map(({ name }) => name)));
   return possible.filter(({ lastingName }) => listed.has(shownName(lastingName)));
-}
-
-/** Returns the refs that cascade, for the tables as they are now and as they were. `old` has the tables with rows. */
-export function relationsWith({ schemas }: GroupOptions, old: readonly OldTable[]): rowsV1.Relation[] {
-  const namesOf = (table: string): string[] => [
-    table,
-    ...old.filter(({ schema }) => schema.storedName === table).map(({ name }) => name),
-  ];
-  return schemas
-    .flatMap(({ relations }) => relations)
-    .flatMap(({ table, field, parent }) =>
-      namesOf(table).flatMap((child) =>
-        namesOf(parent).map((each) => ({ table: child, field, parent: each })),
-      ),
-    );
 }
 
 export class OldTables {
@@ -122,8 +107,8 @@ export class OldTables {
     const old = await withRows(this.#client, this.#possible);
     const problems: Reason[] = [];
     for (const table of old) {
-      const relations = relationsWith(table.group, old);
-      const { count } = await this.#client.countRelated({ table: table.name, relations });
+      // Hidden rows count too, because they must move before a restore of their parent can show them.
+      const { count } = await this.#client.countRelated({ table: table.name });
       if (count > 0) problems.push(reasonOf(table, count));
     }
     if (problems.length === 0 && this.#problems.length === 0) return;
@@ -133,9 +118,7 @@ export class OldTables {
 }
 
 function reasonOf({ schema: { name: table }, group: { origin } }: OldTable, count: number): Reason {
-  const remedy = origin
-    ? "declare the earlier table too, with storedAs"
-    : "an admin can call team.moveOldRows()";
-  const text = `${counted(count, `row of "${table}" is`, `rows of "${table}" are`)} left out, because another version of this app has another write rule. If this version is the newer one, ${remedy}`;
+  const caller = origin ? "their authors" : "an admin";
+  const text = `${counted(count, `row of "${table}" is`, `rows of "${table}" are`)} left out, because another version of this app has another write rule. If this version is the newer one, ${caller} can call team.moveOldRows()`;
   return coded("old-rows", { count, table, ...origin }, text);
 }

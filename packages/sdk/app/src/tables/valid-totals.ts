@@ -11,6 +11,9 @@ import type { TableSchema } from "../schema/table-schema.ts";
 /** An entry with only an id is a row that the node no longer needs checked. */
 type UncheckedRow = [id: string, values?: Readonly<Record<string, Json>>, fields?: readonly string[]];
 
+/** A count has these entries instead. One without values has the rows that lack the field. */
+type UncheckedValues = [field: string, ids: readonly string[], values: readonly Json[]];
+
 interface Step {
   /** The groups that have changed. A count of 0 means that a group is gone. */
   readonly totals: rowsV1.Total[];
@@ -18,7 +21,7 @@ interface Step {
   readonly problems: ReadonlyMap<string, string>;
 }
 
-/** Adds up the only step of a count. Its rows never change, so it needs no tally. */
+/** Reads the only step of a count. The node counts all rows, so this subtracts those that fail. */
 export async function validCountOf(
   schema: TableSchema,
   events: AsyncIterable<rowsV1.TotalsEvent>,
@@ -27,14 +30,17 @@ export async function validCountOf(
   const problems = new Map<string, string>();
   for await (const { isFirst, totals, unchecked = "[]", more } of events) {
     // `isFirst` can come again, because the client restarts a broken stream by itself.
-    if (isFirst) count = 0;
-    count += totals[0]?.count ?? 0;
-    for (const row of JSON.parse(unchecked) as UncheckedRow[]) {
-      const problem = problemOf(schema, row);
-      if (problem === undefined) count += 1;
-      else problems.set(row[0], problem);
+    if (isFirst) {
+      count = 0;
+      problems.clear();
     }
-    if (!more) return { count, problems };
+    count += totals[0]?.count ?? 0;
+    for (const [field, ids, values] of JSON.parse(unchecked) as UncheckedValues[])
+      ids.forEach((id, at) => {
+        const problem = schema.problemWith(field, values[at]);
+        if (problem !== undefined && !problems.has(id)) problems.set(id, problem);
+      });
+    if (!more) return { count: count - problems.size, problems };
   }
   throw storeClosed();
 }

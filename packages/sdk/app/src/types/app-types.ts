@@ -5,7 +5,8 @@
  * which the app reaches with `team.storeOf`. The app itself creates the stores of other types.
  */
 import { windowMsOf, type Device } from "@lattice/handle";
-import { isJsonStoreType, type StoreType } from "@lattice/store";
+import { LatticeError } from "@lattice/model";
+import { isJsonStoreType, typesAmong, type StoreType } from "@lattice/store";
 import type { TeamParts } from "../team-parts.ts";
 import { OwnStore } from "./own-store.ts";
 import { withTypes } from "./with-types.ts";
@@ -23,6 +24,13 @@ export interface AppTypes {
 
 export function appTypes(device: Device, types: readonly StoreType[]): AppTypes {
   const jsonTypes = types.filter(isJsonStoreType);
+  const newest = typesAmong(jsonTypes);
+  const earlier = jsonTypes.find((type) => !newest.includes(type));
+  if (earlier !== undefined)
+    throw new LatticeError(
+      "invalid-argument",
+      `types has two versions of ${earlier.type}: list only the newest`,
+    );
   // A type's `window` says how long its store keeps old writes. It is parsed only to throw if it is invalid. That must
   // happen here, because `createStores` ignores errors.
   for (const { json } of jsonTypes) if (json.window !== undefined) windowMsOf(json.window);

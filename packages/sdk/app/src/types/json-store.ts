@@ -24,4 +24,10 @@ export interface JsonStore<Op, Value, Queries extends JsonQueries = {}> extends 
     name: Name,
     args: Queries[Name]["args"],
   ) => Live<Queries[Name]["result"]>;
+  /**
+   * Raises the store to this app's version of the type now, without waiting until all members have it. Only an admin may. It
+   * cannot be undone, and the store pauses for members with an older app until they update. With `acceptChanges`, all
+   * members accept that this code gives earlier writes other results.
+   */
+  readonly upgrade: (options?: { readonly acceptChanges?: boolean }) => Promise<void>;
 }

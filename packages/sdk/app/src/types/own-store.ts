@@ -24,7 +24,10 @@ type Client = TypedJsonClient<object, unknown, JsonQueries>;
 
 /** The type checks the operation and the query, and has better words for them. */
 const QUERY = ["the name: any?", "the arguments: any?"];
-const RULES = { rejecting: { submit: ["the operation: any?"], query: QUERY }, throwing: { live: QUERY } };
+const RULES = {
+  rejecting: { submit: ["the operation: any?"], query: QUERY, upgrade: [{ acceptChanges: "boolean?" }] },
+  throwing: { live: QUERY },
+};
 
 /** What the store needs of its team. */
 export interface OwnStoreHost {
@@ -75,6 +78,7 @@ export class OwnStore {
           submit: (op: object) => this.#submit(op),
           query: (name: string, args: unknown) => this.#query(name, args),
           live: (name: string, args: unknown) => this.#live(name, args),
+          upgrade: (options: { acceptChanges?: boolean } = {}) => this.#upgrade(options),
         },
         RULES,
       ),
@@ -171,6 +175,12 @@ export class OwnStore {
     await this.flush();
     // Only an ordered type has it.
     return id!;
+  }
+
+  async #upgrade(options: { acceptChanges?: boolean }): Promise<void> {
+    // Earlier calls of `submit` keep the version in which they were made.
+    await this.save();
+    await (await this.#openSynced()).upgrade({ ...options, signal: this.#host.closed });
   }
 
   async #query(name: string, given: unknown): Promise<unknown> {

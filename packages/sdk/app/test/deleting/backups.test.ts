@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { z } from "zod";
 import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
 import { defineApp, ref, table, type Team } from "../../src/index.ts";
-import { settleReads } from "../../src/team-parts.ts";
+import { settleReads } from "../../src/open-teams.ts";
 import { MESH_OPTIONS } from "../mesh-app.ts";
 
 const tables = {

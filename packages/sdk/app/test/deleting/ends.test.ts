@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { failureOf } from "../../../../../test/harness/failure-of.ts";
 import { until } from "../../../../../test/harness/until.ts";
 import { problemOf } from "../../src/index.ts";
-import { codesOf, scene } from "../members/account-scene.ts";
+import { codesOf, scene, untilReported } from "../members/account-scene.ts";
 
 const codeOf = async (call: Promise<unknown>) => problemOf(await failureOf(call)).code;
 
@@ -47,6 +47,15 @@ it("tells an open page, its next write and a reload that the team was deleted", 
   expect(await ben.teamNames()).toEqual([]);
 });
 
+it("has a removal in the first value of `team.end`", async () => {
+  await using world = scene();
+  const hers = await (await world.start("ann")).found("flat");
+  const his = await (await world.start("ben")).join(await hers.invite());
+  await hers.remove("ben");
+  await world.mesh.until(async () => expect((await his.store.status()).membership).toBe("removed"));
+  expect(await his.end.ready()).toBe("removed");
+});
+
 it("tells the other device that its account and its teams have ended", async () => {
   await using world = scene();
   const hers = await (await world.start("ann")).found("flat");
@@ -60,7 +69,7 @@ it("tells the other device that its account and its teams have ended", async () 
   const own = (await phone.account.open())!;
   await laptop.account.delete({ phrase });
 
-  await world.mesh.until(async () => {
+  await untilReported(world, async () => {
     expect(await Promise.all(teams.map(({ end }) => end.ready()))).toEqual(["removed", "deleted"]);
     expect(codesOf((await phone.account.status.ready()).problems)).toEqual(["account-deleted"]);
   });

@@ -9,7 +9,7 @@ import { MESH_OPTIONS } from "../mesh-app.ts";
 
 it("warns once of a wrong upload, which a second call frees", async () => {
   using warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
-  await using mesh = new Mesh(MESH_OPTIONS);
+  await using mesh = new Mesh({ ...MESH_OPTIONS, hasKeeperDirectories: true });
   const keeper = mesh.keeper();
   keeper.start();
   const node = await mesh.node("ann");

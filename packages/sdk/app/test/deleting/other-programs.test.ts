@@ -49,6 +49,19 @@ it("are deleted for them from the start of a team, and until a version ends the 
   await until(async () => expect(await listed(ben)).toEqual(["a", "b"]));
 });
 
+it("are named in the warning of a restore that leaves out their parent", async () => {
+  await using team = await inMemory(cascading, "ann");
+  const [{ tables, tablesStore }] = team.members;
+  await tables.cards.insert({ id: "a", column: await tables.columns.insert({ id: "a", title: "a" }) });
+  const thenMs = Date.now() + 1;
+  await until(() => Date.now() > thenMs);
+  await tables.columns.delete("a");
+  expect(await tablesStore.restore(thenMs, { prefix: "cards/a" })).toMatchObject({
+    unchangedCount: 0,
+    warnings: ["1 row stays deleted with a parent: restore that first"],
+  });
+});
+
 it("are left out of an app's copy before an admin has that app, and by all afterwards", async () => {
   await using team = await inMemory(plain, "ann", { name: "ben", app: cascading });
   const [ann, ben] = team.members;

@@ -5,7 +5,8 @@ import { rows } from "@lattice/rows";
 import { z } from "zod";
 import { failureOf } from "../../../../../test/harness/failure-of.ts";
 import type { Settings } from "../../../../../test/harness/nodes/device.ts";
-import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
+import { Mesh, type MeshOptions } from "../../../../../test/harness/nodes/mesh.ts";
+import { until } from "../../../../../test/harness/until.ts";
 import { defineApp, file, problemOf, richText, table, type Problem } from "../../src/index.ts";
 
 const costs = table({ amount: z.number(), scan: file() }, { write: "author" });
@@ -18,8 +19,8 @@ export async function refusalOf(call: Promise<unknown>): Promise<string> {
   return `${code}: ${advice.map(({ kind }) => kind).join()}`;
 }
 
-export function scene() {
-  const mesh = new Mesh({ types: [rows, kvstore] });
+export function scene(options: MeshOptions = {}) {
+  const mesh = new Mesh({ types: [rows, kvstore], ...options });
   const keeper = mesh.keeper();
   keeper.start();
   const defined = defineApp({ tables: { costs }, account: { keeper: keeper.address(), tables: { notes } } });
@@ -27,13 +28,13 @@ export function scene() {
     const node = await mesh.node(name, settings);
     await node.setName(name);
     const running = { node, isPage, close: async () => undefined };
-    const app = defined.on({
-      device: new LocalDevice({ start: async () => running, erase: () => undefined }),
-    });
+    const device = new LocalDevice({ start: async () => running, erase: () => undefined });
+    const app = defined.on({ device });
     const status = () => mesh.device(name).client.node.getAccount({ refresh: true });
     return {
       ...app,
       node,
+      device,
       status,
       found: (team: string) => app.create({ name: team, token: keeper.token({ account: team }) }),
       teamNames: async () => (await status()).teams.map((each) => `${each.name}: ${each.state}`),
@@ -57,4 +58,9 @@ export function scene() {
     };
   }
   return { mesh, keeper, start, [Symbol.asyncDispose]: () => mesh[Symbol.asyncDispose]() };
+}
+
+/** An account's status pauses in real time between two reports, so simulated time alone may run out before the next. */
+export function untilReported({ mesh }: ReturnType<typeof scene>, check: () => Promise<void>): Promise<void> {
+  return until(() => mesh.pass(100).then(check));
 }

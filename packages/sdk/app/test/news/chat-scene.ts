@@ -6,7 +6,7 @@ import { onTestFinished } from "vitest";
 import { z } from "zod";
 import { Mesh } from "../../../../../test/harness/nodes/mesh.ts";
 import { defineApp, ref, storedAs, table, type Role, type Team } from "../../src/index.ts";
-import { settleReads } from "../../src/team-parts.ts";
+import { settleReads } from "../../src/open-teams.ts";
 
 export const tables = {
   rooms: table({}),

@@ -4,8 +4,8 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { keeperToken, openKeeper } from "@lattice/runtime/keeper";
-import { defineJsonStore } from "@lattice/store";
-import { expect, it, onTestFinished } from "vitest";
+import { defineJsonStore, type JsonStateReader } from "@lattice/store";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { z } from "zod";
 import { temporaryDirectory } from "../../../../../test/harness/temporary-directory.ts";
 import { until } from "../../../../../test/harness/until.ts";
@@ -60,6 +60,31 @@ it("two jobs count in turns through a keeper, in the team's tables and in privat
     await Promise.all([own.close(), team.close()]);
   }
   expect(counts).toEqual([1, 2, 3, 4, 5].map((count) => [count, count]));
+});
+
+it("jobs whose code shows other results are warned in each run, until they agree", async () => {
+  const { folders } = await twoDevices();
+  const doubled = defineJsonStore({
+    ...(score.json.definition as Parameters<typeof defineJsonStore>[0]),
+    read: (state: JsonStateReader) => 2 * Number(state.get("total") ?? 0),
+  } as never) as unknown as typeof score;
+  const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  onTestFinished(() => warn.mockRestore());
+  const run = async (folder: string, type: typeof score): Promise<unknown[]> => {
+    warn.mockClear();
+    const job = defineApp({ tables, account: { tables }, types: [type] }).on({ folder, listen });
+    const team = (await job.resume())!;
+    await team.storeOf(type).submit({ add: 1 });
+    await team.close();
+    return warn.mock.calls.map(([text]) => text);
+  };
+  const warned = [expect.stringMatching(/example\.score.*the same writes but a different state/)];
+  expect(await run(folders[0], score)).toEqual([]);
+  expect(await run(folders[1], doubled)).toEqual(warned);
+  // The other job's receipt lacks the last write, so this run compares nothing.
+  expect(await run(folders[1], doubled)).toEqual(warned);
+  expect(await run(folders[0], score)).toEqual(warned);
+  expect([await run(folders[1], score), await run(folders[0], score)]).toEqual([[], []]);
 });
 
 it("the first call of a job sees the current state, whichever call it is", async () => {

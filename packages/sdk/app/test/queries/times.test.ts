@@ -116,6 +116,17 @@ it("loads on demand all rows that TanStack DB selects by their texts", async () 
   await events.cleanup();
 });
 
+it("lets TanStack DB sort times by their instants", async () => {
+  await using scene = await withEvents();
+  const events = createCollection(collectionOptions(scene.members[0], "events"));
+  const sorted = createLiveQueryCollection((query) =>
+    query.from({ event: events }).orderBy(({ event }) => event.at),
+  );
+  expect(idsOf(await sorted.toArrayWhenReady())).toBe("abcdef");
+  await sorted.cleanup();
+  await events.cleanup();
+});
+
 it("tells the schemas of times from all others", () => {
   const pattern = {
     "~standard": {

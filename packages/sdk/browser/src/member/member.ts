@@ -78,7 +78,10 @@ export async function startMember(
     // A tab ends without warning, and would then take confirmed writes for unconfirmed ones.
     receiptsSaveMs: 0,
     openFiles: (host) => new LazyFiles(host, lease, hasBlobs),
-    lastFeature: (parts) => [reportStaleCopies(parts, options.onStale), preloadRoleChanges(signer.publicKey)],
+    extraFeatures: (parts) => [
+      reportStaleCopies(parts, options.onStale),
+      preloadRoleChanges(signer.publicKey),
+    ],
   });
   const node = await starting.catch(async (error: unknown) => {
     await transport.close();

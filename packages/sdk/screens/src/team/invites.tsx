@@ -27,6 +27,8 @@ function Links() {
   // A join uses a link, and a removal ends it.
   useEffect(() => void team.invites().then(setInvites), [team, members, ended]);
   const open = invites.filter(({ state, isForDevice }) => state === "open" && !isForDevice);
+  // The status may still name an ended link for a moment after a new one is made.
+  const isShared = link !== undefined && open.length > 0;
 
   async function show(made?: string) {
     setInvites(await team.invites());
@@ -35,8 +37,8 @@ function Links() {
 
   return (
     <>
-      {ended && <p>{ended}</p>}
-      {link && open.length > 0 ? (
+      {ended && !isShared && <p>{ended}</p>}
+      {isShared ? (
         <ShareLink link={link} label={texts.inviteLink} hint={texts.inviteLinkHint(GROUP_SIZE)} />
       ) : (
         <ActionForm

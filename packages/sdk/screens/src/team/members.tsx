@@ -141,6 +141,7 @@ function FormerMembers() {
             verb={texts.readmit}
             title={texts.readmitQuestion(person.name)}
           >
+            <p>{texts.readmitHint}</p>
             <ActionForm
               button={texts.readmit}
               closes

@@ -108,6 +108,8 @@ export const dialogTexts = {
   hasDeletedAccount: "Has deleted their account",
   readmit: "Let back in",
   readmitQuestion: (name: string) => `Let ${name} back in?`,
+  readmitHint:
+    "This works only if they still have their account. If they have deleted it since, invite them as a new person.",
 
   // Invites
   onlyAdminsInvite: "Only admins and owners can invite people. Ask one of them for a link.",

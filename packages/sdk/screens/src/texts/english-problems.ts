@@ -83,7 +83,7 @@ export const englishProblems = table({
   "too-many-devices": "Your account is full. Remove an old device, on one that still works.",
   "device-retired": ({ data }) => `An unused device (${data.device}) was removed to make room for this one.`,
   "group-link-ended": ({ data }) =>
-    `The invite link has ended, because ${data.member} has ${data.cause ? "a lower role now" : "left or removed a device"}. Make a new one.`,
+    `The invite link has ended, because ${data.member} ${data.cause === "removal" ? "was removed" : data.cause ? "has a lower role now" : "has left or lost a device"}. Make a new one.`,
   "account-without-team": "Your account is deleted 30 days after you have left your last team.",
   "team-missing": ({ data, text, advises }) => {
     if (advises("ask-readmission"))
@@ -134,8 +134,8 @@ export const englishProblems = table({
   "nobody-reachable": unreachable,
   "joined-meanwhile": ({ data }) =>
     `${data.member} joined before the link stopped working. Remove them if you do not know them.`,
-  "writes-missed": ({ data }) =>
-    `Earlier changes by ${data.member} (${data.count}) arrived too late, and do not count. An admin can keep them within a week.`,
+  "writes-missed": ({ data, advises }) =>
+    `Earlier changes by ${data.member} (${data.count}) arrived too late, and do not count. ${advises("keep-private-writes") ? "They are private, and you" : "An admin"} can keep them within a week.`,
   "admission-cut": ({ data }) =>
     `${data.member} is out, because their invite no longer counts. You can let them back in under Members.`,
   "clock-wrong": "The clock of this device is wrong.",

@@ -38,9 +38,11 @@ export const rareProblems = /* @__PURE__ */ table({
       ? `This undoes changes to the access of ${data.members} to ${data.team}. Check its members afterwards.`
       : `This undoes a move of ${data.team} to another server.`,
   "would-end-link": ({ data }) =>
-    `This also ends the invite link, because ${data.member} knows it. You can make a new one.`,
+    `This also ends the invite link, because ${data.cause ? data.member : "that device"} could use it. You can make a new one.`,
   "member-deleted-account": ({ data }) =>
     `${data.member} has deleted their account, and cannot come back. Invite them as a new person.`,
+  "writes-unreadable": ({ data }) =>
+    `Nobody can open ${data.count} of the changes by ${data.member}, which are in private chats or groups. They show if you let ${data.member} back in, and that device comes online.`,
   "would-cut": ({ data }) => `This undoes changes by ${data.member} (${data.count}).`,
   "only-there": ({ data }) => `Data that only ${data.member} has would be lost.`,
   "members-not-moved": ({ data }) => `${data.members} must open the app before the old server can go.`,
@@ -90,6 +92,8 @@ export const rareProblems = /* @__PURE__ */ table({
   "browser-too-old": "This browser is too old for the app. Update it, or use another one.",
   "writes-delayed": "The others see your changes late, because the clock of this device was ahead.",
   "cannot-sync": ({ text }) => `This page cannot connect. Tell the app's support: ${text}`,
+  "states-differ": ({ data }) =>
+    `${data.member} sees other data than you. Reload the app on both devices, or tell the app's support.`,
   "keys-missing": "Some entries cannot be read until another member is online.",
   "files-damaged": ({ data }) => `Some attachments (${data.count}) are damaged or missing on this device.`,
   "disk-full": "This device is full, so it cannot save changes. Free some space.",
