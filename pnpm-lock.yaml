@@ -242,15 +242,15 @@ importers:
       '@lattice/system':
         specifier: workspace:*
         version: link:../../packages/wire/system
+      '@lattice/transfer':
+        specifier: workspace:*
+        version: link:../../packages/transfer
       '@protobuf-ts/runtime':
         specifier: 2.11.1
         version: 2.11.1
       '@protobuf-ts/runtime-rpc':
         specifier: 2.11.1
         version: 2.11.1
-      csv-parse:
-        specifier: 7.0.3
-        version: 7.0.3
       koffi:
         specifier: 3.3.4
         version: 3.3.4
@@ -348,6 +348,9 @@ importers:
       '@lattice/rpc':
         specifier: workspace:*
         version: link:../../packages/wire/rpc
+      '@lattice/transfer':
+        specifier: workspace:*
+        version: link:../../packages/transfer
       '@lezer/highlight':
         specifier: 1.2.5
         version: 1.2.5
@@ -1043,6 +1046,9 @@ importers:
       '@lattice/storage':
         specifier: workspace:*
         version: link:../storage
+      '@rgrove/parse-xml':
+        specifier: 4.2.3
+        version: 4.2.3
       aws4fetch:
         specifier: 1.0.20
         version: 1.0.20
@@ -1833,6 +1839,28 @@ importers:
         specifier: workspace:*
         version: link:../proof/testkit
 
+  packages/transfer:
+    dependencies:
+      '@exodus/bytes':
+        specifier: 1.16.0
+        version: 1.16.0(@noble/hashes@2.4.0)
+      '@lattice/model':
+        specifier: workspace:*
+        version: link:../model
+      '@lattice/rpc':
+        specifier: workspace:*
+        version: link:../wire/rpc
+      '@noble/hashes':
+        specifier: 2.4.0
+        version: 2.4.0
+      csv-parse:
+        specifier: 7.0.3
+        version: 7.0.3
+    devDependencies:
+      '@lattice/testkit':
+        specifier: workspace:*
+        version: link:../proof/testkit
+
   packages/types/counter:
     dependencies:
       '@lattice/store':
@@ -2454,6 +2482,15 @@ packages:
     engines: {node: '>=18'}
     cpu: [x64]
     os: [win32]
+
+  '@exodus/bytes@1.16.0':
+    resolution: {integrity: sha512-IcpW84uEn3N7ETtNZMlxKhfl6Pec8rUNGOTBtWbK1FKhJxIFAptZyVrvVRVBimAJxJCgc3PxepxkdWWG4DVzfA==}
+    engines: {node: ^20.19.0 || ^22.12.0 || >=24.0.0}
+    peerDependencies:
+      '@noble/hashes': ^1.8.0 || ^2.0.0
+    peerDependenciesMeta:
+      '@noble/hashes':
+        optional: true
 
   '@floating-ui/core@1.8.1':
     resolution: {integrity: sha512-ICELHXRERaMRzWhB8/3NbOyS+2C/bCmb1xblaZnXoI8Uv5L1vRLtw7ZHKKWC3OXstsWfBxQQRYFWnJbE4pR1lA==}
@@ -3532,6 +3569,10 @@ packages:
 
   '@protobufjs/utf8@1.1.2':
     resolution: {integrity: sha512-b1UQwcEZ4yCnMCD8DAL1VlbvBJE9/IX4FTIp7BG1xYpf29SLazLSrqUkj4w7Y5y7cCVP6E5tcqqcI0xemPkHug==}
+
+  '@rgrove/parse-xml@4.2.3':
+    resolution: {integrity: sha512-Jhlb+0zYez1T1yXUQs3F1qAtFuJljBVNdy9TKmLDauAXkxsOXopKYOyQ5Wm6SvP3fycav0GviX4Y15WWhGetMw==}
+    engines: {node: '>=14.0.0'}
 
   '@rolldown/binding-android-arm-eabi@1.2.19':
     resolution: {integrity: sha512-e+Ebe0WT+9tbXmNKPIiC8YrWAHYwug3m6i4p3rZGGulfZri1jtI4HslT+OZnFf/OIHowWF71DTlHwXBP2SiA7A==}
@@ -5671,6 +5712,10 @@ snapshots:
   '@esbuild/win32-x64@0.28.2':
     optional: true
 
+  '@exodus/bytes@1.16.0(@noble/hashes@2.4.0)':
+    optionalDependencies:
+      '@noble/hashes': 2.4.0
+
   '@floating-ui/core@1.8.1':
     dependencies:
       '@floating-ui/utils': 0.2.13
@@ -6666,6 +6711,8 @@ snapshots:
   '@protobufjs/pool@1.1.0': {}
 
   '@protobufjs/utf8@1.1.2': {}
+
+  '@rgrove/parse-xml@4.2.3': {}
 
   '@rolldown/binding-android-arm-eabi@1.2.19':
     optional: true

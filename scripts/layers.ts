@@ -26,7 +26,18 @@ import { PACKAGE_PARENTS, packageFolder } from "./workspace.ts";
 /** From top to bottom. Each package lists the workspace packages that its `src` may import. */
 export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   {
-    "apps/cli": ["model", "system", "proto", "check", "rpc", "net", "runtime", "cluster", "etcd-proto"],
+    "apps/cli": [
+      "model",
+      "system",
+      "proto",
+      "check",
+      "rpc",
+      "transfer",
+      "net",
+      "runtime",
+      "cluster",
+      "etcd-proto",
+    ],
     "apps/create": [],
     "examples/counter-store": ["store"],
     "examples/editor-page": ["browser", "runtime", "yjs"],
@@ -127,7 +138,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
   },
   {
     // The command and the plugin for Vite contain its built files.
-    "apps/web": ["model", "proto", "rpc", "http-client"],
+    "apps/web": ["model", "proto", "rpc", "http-client", "transfer"],
     browser: [
       "model",
       "storage",
@@ -180,6 +191,7 @@ export const layers: readonly Readonly<Record<string, readonly string[]>>[] = [
     mvcc: ["model", "storage", "etcd-proto"],
     http: ["model", "proto", "store", "rpc"],
     "http-client": ["model", "store", "rpc"],
+    transfer: ["model", "rpc"],
     rows: ["model", "store", "kvstore", "yjs"],
   },
   {

@@ -34,6 +34,8 @@ const stagesOfCi: readonly Stage[] = [
     { name: "trial of the packages", run: () => run(["node", "scripts/package.ts", "--try"]) },
     ...Object.entries(WORLDS)
       .filter(([, { ciSeeds }]) => ciSeeds > 0)
+      // The longest search starts first, so that the cores finish together.
+      .toSorted(([, a], [, b]) => b.ciSeeds - a.ciSeeds)
       .map(([world, { ciSeeds }]) => ({
         name: `simulation: ${world}`,
         run: () => runSearch(world, [`--seeds=${ciSeeds}`, "--jobs=1"]),

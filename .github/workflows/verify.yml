@@ -56,7 +56,7 @@ jobs:
         run: npm test
       - name: Check the contracts of storage on this system's disk
         if: ${{ !cancelled() }}
-        run: node node_modules/vitest/vitest.mjs run packages/proof/testkit/test/lmdb-storage.test.ts packages/consensus/raft-log/test/describe-raft-log.test.ts
+        run: node node_modules/vitest/vitest.mjs run packages/proof/testkit/test/lmdb-storage.ci.test.ts packages/consensus/raft-log/test/describe-raft-log.ci.test.ts
       - name: Pack
         if: ${{ !cancelled() }}
         run: npm run package

@@ -1,6 +1,6 @@
 /** A keeper on several machines, behind Caddy. The setups that it compares take turns, so that noise hits both. */
 import { join } from "node:path";
-import type { Device } from "../../test/harness/fleet/device.ts";
+import type { RemoteApp } from "../../test/harness/fleet/remote-app.ts";
 import { nodeDevice } from "../../test/harness/fleet/node-device.ts";
 import { Fleet, type FleetOptions } from "../../test/harness/fleet/fleet.ts";
 import { versionOf } from "@lattice/testkit/clusters";
@@ -17,7 +17,7 @@ const STOP_COUNT = 3;
 
 interface Setup {
   readonly fleet: Fleet;
-  readonly teams: { readonly id: string; readonly devices: Device[] }[];
+  readonly teams: { readonly id: string; readonly devices: RemoteApp[] }[];
 }
 
 export async function benchFleet(): Promise<void> {
@@ -74,7 +74,7 @@ async function reportProcessorTime(setups: readonly [Setup, Setup]): Promise<voi
   const count = Math.ceil(WRITE_COUNT / TURN_COUNT);
   const [one, four] = await inTurns(setups, TURN_COUNT, async ({ fleet, teams }) => {
     const devices = teams.flatMap((team) => team.devices);
-    const write = async (device: Device): Promise<void> => {
+    const write = async (device: RemoteApp): Promise<void> => {
       for (let at = 0; at < count; at++) await device.call("timeWrite");
     };
     const { use } = await measureProcessors(

@@ -25,6 +25,12 @@ const SETTINGS = [
     hasServiceWorker: true,
   },
   { what: "the first, without a delay to the keeper", keeperTripMs: 0, hasServiceWorker: false },
+  {
+    what: "the first, with 1.6 Mbit/s from the site",
+    keeperTripMs: ROUND_TRIP_MS,
+    hasServiceWorker: false,
+    bytesPerS: 200_000,
+  },
 ];
 
 /** Answers the question before the join at once, so that the time is only that of the app. */

@@ -39,11 +39,11 @@ export async function buildStarter(checkout: string, folder: string): Promise<st
   return outDir;
 }
 
-/** The service worker copies the whole build in the background, and its requests count too. */
+/** The service worker copies the whole build in the background, and its requests count too. All answers share `bytesPerS`. */
 export async function serveStarter(
   folder: string,
   keeper: string,
-  { hasServiceWorker = false } = {},
+  { hasServiceWorker = false, bytesPerS = Infinity } = {},
 ): Promise<StarterSite> {
   const files = new Map(
     globSync("**/*.*", { cwd: folder }).map((path) => [
@@ -53,6 +53,7 @@ export async function serveStarter(
   );
   let load = { roundCount: 0, paths: [] as string[], bytes: 0 };
   let answeredRound = 0;
+  let busyUntilMs = 0;
   const server = createServer(({ url = "", headers }, response) => {
     if (url === "/service-worker.js" && !hasServiceWorker) return void response.writeHead(404).end();
     const body = headers["if-none-match"] ? undefined : (files.get(url) ?? files.get("/index.html"));
@@ -67,6 +68,8 @@ export async function serveStarter(
       paths: [...load.paths, url],
       bytes: load.bytes + (body?.length ?? 0),
     };
+    const nowMs = performance.now();
+    busyUntilMs = Math.max(busyUntilMs, nowMs + ROUND_TRIP_MS) + (1000 * (body?.length ?? 0)) / bytesPerS;
     setTimeout(() => {
       answeredRound = Math.max(answeredRound, round);
       response
@@ -79,7 +82,7 @@ export async function serveStarter(
           etag: '"1"',
         })
         .end(body);
-    }, ROUND_TRIP_MS);
+    }, busyUntilMs - nowMs);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   return {

@@ -1,4 +1,4 @@
-/** `@lattice/app` has three bundles: a slim one with a worker for pages, one for React Native, and one without native code for everything else. */
+/** `@lattice/app` has three bundles: one with a worker for pages, one for React Native, and one without native code for everything else. */
 import { join } from "node:path";
 import type { Plugin } from "esbuild";
 import { bundle, FOR_BROWSERS, type Bundled, type BundleOptions } from "../bundle/bundle.ts";
@@ -61,7 +61,7 @@ function bundleAppForPages(options: Omit<BundleOptions, "entries">): Promise<Bun
     store: join(SOURCES, "store.ts"),
     "page-worker": join(SOURCES, "devices/page-worker.ts"),
   };
-  return bundlePage({ ...options, entries, hasOwnProtobuf: true });
+  return bundlePage({ ...options, entries });
 }
 
 // The benchmark of apps runs this file with a folder, to measure what is published.

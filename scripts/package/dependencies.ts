@@ -7,8 +7,7 @@ import { readManifest } from "./pack.ts";
 
 /**
  * These stay dependencies. A program has the runtime of protobuf once, because generated code and our types share its
- * classes, and likewise Yjs. The others are types or tools, or belong to the program's own tests. Only the page
- * of an app has a smaller copy of that runtime; see slim-protobuf.ts.
+ * classes, and likewise Yjs. The others are types or tools, or belong to the program's own tests.
  */
 export const SHARED: readonly string[] = [
   "@protobuf-ts/runtime",

@@ -1,7 +1,8 @@
 import { usageOf, type Command, type JsonAnswer } from "../../apps/cli/src/commands/command.ts";
 import { COMMANDS } from "../../apps/cli/src/commands/registry.ts";
 import type { Flag } from "../../apps/cli/src/line/flags.ts";
-import { ENVIRONMENT_ROWS, GROUP_TITLES, USAGE_ROWS } from "../../apps/cli/src/line/help.ts";
+import { GROUP_TITLES, USAGE_ROWS } from "../../apps/cli/src/line/help.ts";
+import { ENVIRONMENT_ROWS } from "../../apps/cli/src/line/variables.ts";
 import { LINE_FLAGS, PROCESS_FLAGS } from "../../apps/cli/src/line/invocation.ts";
 import { escapeCell, table } from "./markdown.ts";
 
@@ -105,6 +106,7 @@ const LAST_SECTIONS: readonly string[] = [
     [
       ["field names", "as in the `.proto`, for example `intention_count`"],
       ["bytes", 'a string if they are UTF-8, otherwise `{"base64": "…"}`'],
+      ["`resume` of a stream", "one word, which `--resume` takes back"],
       ["ids, hashes, public keys", "hex"],
       ["64-bit numbers", "a number up to 2^53, otherwise a string"],
       [

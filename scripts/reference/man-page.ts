@@ -2,7 +2,8 @@
 import { usageOf } from "../../apps/cli/src/commands/command.ts";
 import { COMMANDS } from "../../apps/cli/src/commands/registry.ts";
 import type { Flag } from "../../apps/cli/src/line/flags.ts";
-import { ENVIRONMENT_ROWS, GROUP_TITLES, USAGE_ROWS } from "../../apps/cli/src/line/help.ts";
+import { GROUP_TITLES, USAGE_ROWS } from "../../apps/cli/src/line/help.ts";
+import { ENVIRONMENT_ROWS } from "../../apps/cli/src/line/variables.ts";
 import { LINE_FLAGS, PROCESS_FLAGS } from "../../apps/cli/src/line/invocation.ts";
 import { packageVersion } from "../../apps/cli/src/version.ts";
 

@@ -57,7 +57,8 @@ function varies(file: string): boolean {
 }
 
 function testsOf(part: string, all: readonly string[]): string[] {
-  const bare = (path: string): string => `/${path.replaceAll(/^\.\/|\/$|\.test\.ts$/g, "")}/`;
+  const bare = (path: string): string =>
+    `/${path.replaceAll(/^\.\/|\/$|(\.(ci|alone|mocked|soak))?(\.test\.ts)?$/g, "")}/`;
   const tests = all.filter((test) => bare(test).includes(bare(toSlashes(part))));
   if (tests.length > 0) return tests;
   throw new Error(

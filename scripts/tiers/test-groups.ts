@@ -1,12 +1,6 @@
-/**
- * Which tier runs which test files. CI runs all except those of soak-only.ts, and `pnpm verify` only the quick ones.
- * Each group is a project of vitest, and a file belongs to the first group that names it.
- */
+/** The ending of a test file's name decides which tier runs it, and how. Each group is a project of vitest. */
 import { globSync } from "node:fs";
 import { root, toSlashes } from "../run.ts";
-import { testsIn } from "./patterns.ts";
-import { NOT_QUICK, QUICK } from "./quick-tests.ts";
-import { SOAK_ONLY } from "./soak-only.ts";
 
 /** The first tier that runs a file. CI also runs the files of `verify`. */
 export type Tier = "verify" | "ci" | "soak";
@@ -14,9 +8,8 @@ export type Tier = "verify" | "ci" | "soak";
 export interface TestGroup {
   readonly name: string;
   readonly tier: Tier;
-  readonly files: readonly string[];
-  /** Files that match `files`, but belong to a later group. */
-  readonly except?: readonly string[];
+  /** A file belongs to the first group with its ending. */
+  readonly ending: string;
   /** Gives each file a process of its own. */
   readonly isIsolated?: boolean;
   /** Lets Vite load the sources instead of Node, so that a test can replace a module. */
@@ -24,34 +17,18 @@ export interface TestGroup {
 }
 
 export const TEST_GROUPS: readonly TestGroup[] = [
-  { name: "soak", tier: "soak", files: Object.keys(SOAK_ONLY) },
-  {
-    // These files replace a module, use the process's only tracer, or search the whole heap, which is large in a shared worker.
-    name: "alone",
-    tier: "ci",
-    isIsolated: true,
-    usesVite: true,
-    files: [
-      "packages/wire/grpc-front/test/native-call.test.ts",
-      "packages/consensus/mvcc/test/key-counts.test.ts",
-      "packages/net/test/frame-inbox.test.ts",
-      "packages/runtime/test/open-tracing.test.ts",
-      "packages/storage/test/sync.test.ts",
-    ],
-  },
-  {
-    // These files replace the global timers, and compare two runs. Timers that another file has left running would join
-    // the simulation, and so would the real time that Vite takes for an `import()`.
-    name: "deterministic",
-    tier: "ci",
-    isIsolated: true,
-    files: ["packages/proof/sim/test/{circles,kernel,life,rows,table,year}.test.ts"],
-  },
-  { name: "quick", tier: "verify", files: QUICK, except: NOT_QUICK },
-  // Vitest starts groups in alphabetical order, so CI ends with the shorter tests of the packages.
-  { name: "end-to-end", tier: "ci", files: testsIn("test") },
-  { name: "packages", tier: "ci", files: testsIn("{apps,examples,packages}/*/test", "packages/*/*/test") },
+  // These files start processes or browsers, need Linux, or take more than about two seconds.
+  { name: "ci", tier: "ci", ending: ".ci.test.ts" },
+  // These replace the global timers, use the process's only tracer, or search the whole heap. Another file would disturb them.
+  { name: "alone", tier: "ci", ending: ".alone.test.ts", isIsolated: true },
+  { name: "mocked", tier: "ci", ending: ".mocked.test.ts", isIsolated: true, usesVite: true },
+  // These take over two minutes alone, or need a heavy program. Each says which in its first comment.
+  { name: "soak", tier: "soak", ending: ".soak.test.ts" },
+  // All others are quick, and need nothing but Node, on Linux, macOS or Windows.
+  { name: "quick", tier: "verify", ending: ".test.ts" },
 ];
+
+const TEST_FOLDERS = ["test", "{apps,examples,packages}/*/test", "packages/*/*/test"];
 
 /** The flags that make vitest run a tier. */
 export function projectsOf(tier: Tier): string[] {
@@ -64,11 +41,7 @@ export function filesOf(tier: Tier): string[] {
 
 /** All test files, each with its group. */
 export function testFiles(): Map<string, TestGroup> {
-  const groups = new Map<string, TestGroup>();
-  for (const group of TEST_GROUPS) {
-    const exclude = ["**/node_modules", ...(group.except ?? [])];
-    const files = globSync(group.files, { cwd: root, exclude }).map(toSlashes);
-    for (const file of files.filter((each) => !groups.has(each))) groups.set(file, group);
-  }
-  return groups;
+  const patterns = TEST_FOLDERS.map((folder) => `${folder}/**/*.test.ts`);
+  const files = globSync(patterns, { cwd: root, exclude: ["**/node_modules"] }).map(toSlashes);
+  return new Map(files.map((file) => [file, TEST_GROUPS.find(({ ending }) => file.endsWith(ending))!]));
 }

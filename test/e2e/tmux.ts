@@ -52,11 +52,6 @@ export class Screen {
     return this.#tmux("capture-pane", "-p").trimEnd();
   }
 
-  /** With escape codes for colors. */
-  coloured(): string {
-    return this.#tmux("capture-pane", "-p", "-e").trimEnd();
-  }
-
   /** Resolves with the text of the screen when it fits. */
   until(fits: (text: string) => boolean): Promise<string> {
     return until(() => {

@@ -1,6 +1,7 @@
 import { expect } from "vitest";
 import type { Postgres } from "../harness/engines/index.ts";
 import { BUCKET_FAULTS, harmBucket, isBucketFault, type BucketFault } from "./bucket-faults.ts";
+import { isLoss, lose, LOSSES, type Loss } from "./losses.ts";
 import type { Scene } from "./scene.ts";
 import type { Machine } from "../harness/fleet/machine.ts";
 import type { Destination } from "../harness/fleet/network.ts";
@@ -11,7 +12,7 @@ const CUTS = {
   "cut off from all but clients": ["database", "bucket", "peers"],
 } satisfies Record<string, Destination[]>;
 
-type Fault = "killed" | "wiped" | "frozen" | keyof typeof CUTS | BucketFault;
+type Fault = "killed" | "wiped" | "frozen" | keyof typeof CUTS | BucketFault | Loss;
 
 export const FAULTS = [
   "killed",
@@ -19,6 +20,7 @@ export const FAULTS = [
   "frozen",
   ...Object.keys(CUTS),
   ...BUCKET_FAULTS,
+  ...LOSSES,
 ] as readonly Fault[];
 
 const LEASE_MS = 10_000;
@@ -92,6 +94,7 @@ export class Faults {
 
   async #harm(machine: Machine, fault: Fault): Promise<void> {
     if (isBucketFault(fault)) return await harmBucket(this.#scene, machine, fault);
+    if (isLoss(fault)) return await lose(this.#scene, machine, fault);
     const { fleet, pause, random, tally } = this.#scene;
     // Every other fault of a kind outlasts the lease. The rest end before it, or just about then.
     const lastsMs = tally.of(fault) % 2 === 0 ? 1.2 * LEASE_MS + random(LEASE_MS) : random(1.2 * LEASE_MS);

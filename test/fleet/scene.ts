@@ -10,16 +10,16 @@ import { HAS_ENGINES, Postgres, Seaweed } from "../harness/engines/index.ts";
 import { CHROMIUM } from "../harness/launch-chromium.ts";
 import { temporaryDirectory } from "../harness/temporary-directory.ts";
 import { seededNumbers } from "../seeded-numbers.ts";
-import type { Device } from "../harness/fleet/device.ts";
+import type { RemoteApp } from "../harness/fleet/remote-app.ts";
 import type { Devices } from "./devices/devices.ts";
-import { Fleet, type FleetOptions } from "../harness/fleet/fleet.ts";
+import { Fleet } from "../harness/fleet/fleet.ts";
 import { Tally } from "./tally.ts";
 
 export const HAS_PROGRAMS: boolean =
   HAS_ENGINES && hasContainers && existsSync(CHROMIUM) && versionOf("caddy", "version") !== undefined;
 
 /** Members then get writes only from the keeper, so it is to blame for each that a removed member has. */
-export const WITHOUT_RELAYS: readonly string[] = ["--no-relay"];
+const WITHOUT_RELAYS: readonly string[] = ["--no-relay"];
 
 export interface Scene {
   readonly fleet: Fleet;
@@ -29,14 +29,11 @@ export interface Scene {
   readonly random: (bound: number) => number;
   /** Rejects once the test has ended, which ends the loops of a failed one. */
   readonly pause: (ms: number) => Promise<void>;
-  readonly newDevice: (turn: number) => Promise<Device>;
+  readonly newDevice: (turn: number) => Promise<RemoteApp>;
 }
 
-/** By default, three processes with their engines and cables, until the end of the test. A failed test leaves their log behind. */
-export async function openScene(
-  devices: Devices,
-  options: Partial<Pick<FleetOptions, "count" | "flags" | "hasCables" | "isPrevious">> = {},
-): Promise<Scene> {
+/** Three processes with their engines and cables, until the end of the test. A failed test leaves their log behind. */
+export async function openScene(devices: Devices): Promise<Scene> {
   const directory = temporaryDirectory();
   const resources = new AsyncDisposableStack();
   const tally = new Tally();
@@ -44,7 +41,13 @@ export async function openScene(
   const seaweed = resources.adopt(await Seaweed.start(), (server) => server.close());
   const postgres = resources.adopt(await Postgres.start(), (server) => server.close());
   const fleet = resources.use(
-    await Fleet.open({ directory, count: 3, engines: { postgres, seaweed }, hasCables: true, ...options }),
+    await Fleet.open({
+      directory,
+      count: 3,
+      engines: { postgres, seaweed },
+      hasCables: true,
+      flags: WITHOUT_RELAYS,
+    }),
   );
   onTestFinished(({ task }) => {
     if (task.result?.state !== "fail") return;
@@ -54,7 +57,7 @@ export async function openScene(
     console.log(`The keeper's log is in ${file}`);
   });
   await fleet.start();
-  const newDevice = async (turn: number): Promise<Device> =>
+  const newDevice = async (turn: number): Promise<RemoteApp> =>
     resources.use(await devices.open(fleet.entrance, turn));
   const { signal } = resources.adopt(new AbortController(), (ending) => ending.abort());
   const pause = (ms: number): Promise<void> => delay(ms).then(() => signal.throwIfAborted());

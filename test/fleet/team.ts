@@ -1,13 +1,13 @@
 import { expect } from "vitest";
 import { DEADLINE_MS } from "../harness/until.ts";
 import type { Rows } from "../harness/fleet/device-calls.ts";
-import type { Device } from "../harness/fleet/device.ts";
+import type { RemoteApp } from "../harness/fleet/remote-app.ts";
 import type { Scene } from "./scene.ts";
 
 export interface Person {
   readonly name: string;
   readonly phrase: string;
-  device: Device;
+  device: RemoteApp;
 }
 
 const FILE_BYTES_MAX = 600_000;
@@ -131,11 +131,11 @@ export class Team {
     expect(await device.call("readTeam"), who).toEqual({ rows: this.#rows, members });
   }
 
-  #newDevice(): Promise<Device> {
+  #newDevice(): Promise<RemoteApp> {
     return this.#scene.newDevice(this.#turn++);
   }
 
-  async #signUp(name: string, device: Device): Promise<Person> {
+  async #signUp(name: string, device: RemoteApp): Promise<Person> {
     const person = { name, device, phrase: await device.call("saveAccount", name) };
     this.members.push(person);
     this.#count("signs up", device, name);
@@ -143,7 +143,7 @@ export class Team {
   }
 
   /** These steps need the keeper at once, so a user repeats them during a fault. */
-  async #repeat<Result>(step: string, device: Device, call: () => Promise<Result>): Promise<Result> {
+  async #repeat<Result>(step: string, device: RemoteApp, call: () => Promise<Result>): Promise<Result> {
     for (const startMs = performance.now(); ; await this.#scene.pause(PAUSE_MS)) {
       try {
         const result = await call();
@@ -158,7 +158,7 @@ export class Team {
     }
   }
 
-  #count(step: string, { kind }: Device, detail = ""): void {
+  #count(step: string, { kind }: RemoteApp, detail = ""): void {
     this.#scene.tally.add(`${kind} ${step}`);
     this.#scene.fleet.note(`team ${this.id.slice(0, 8)}: a ${kind} ${step} ${detail}`);
   }

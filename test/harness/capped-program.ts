@@ -8,6 +8,7 @@
  */
 import { fork, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
+import { flushCompileCache } from "node:module";
 
 type Steps = Readonly<Record<string, (text: string) => unknown>>;
 
@@ -67,6 +68,8 @@ export function serveSteps(steps: Steps): void {
       );
     process.send!({ ...outcome, peakBytes: process.resourceUsage().maxRSS * 1024 } satisfies Report);
   };
+  // Node writes the cache when a process exits, but this one is killed.
+  flushCompileCache();
   process.on("message", ([step, text]: [string, string]) => void answer(step, text));
   process.on("disconnect", () => process.exit());
 }

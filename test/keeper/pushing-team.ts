@@ -1,7 +1,7 @@
-/** Ann and Ben in processes of their own, in a team on a keeper. Ben has a subscription at the stand-in for a push service. */
+/** Ann and Ben in a team on a keeper. Ben has a subscription at the stand-in for a push service. */
 import { createECDH } from "node:crypto";
 import { onTestFinished } from "vitest";
-import { startNode } from "../harness/daemons/index.ts";
+import { IN_PROCESS, startNode } from "../harness/daemons/index.ts";
 import { startPushService, type PushService } from "../harness/push-service.ts";
 
 export async function startService(): Promise<PushService> {
@@ -15,7 +15,7 @@ export function pushFlags({ host }: PushService): string[] {
 }
 
 export async function pushingTeam(token: string, service: PushService) {
-  const [ann, ben] = await Promise.all([startNode(), startNode()]);
+  const [ann, ben] = await Promise.all([startNode(IN_PROCESS), startNode(IN_PROCESS)]);
   await ben.answer("node", "set-name", "ben");
   await ann.answer("store", "create", "team", "--root", "--encrypt");
   await ann.answer("keeper", "add", token);

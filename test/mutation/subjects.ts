@@ -18,9 +18,19 @@ export const SUBJECTS: Readonly<Record<string, readonly Part[]>> = {
         "src/settle-*.ts",
         "src/{people,compat}/*.ts",
       ],
-      tests: ["test/**/!(contract).test.ts"],
+      tests: ["test/**/!(contract|contract.ci).test.ts"],
     },
     { folder: "packages/kernel", sources: ["src/core/roster.ts"], tests: ["test/roster.test.ts"] },
+  ],
+  removal: [
+    {
+      folder: "packages/node",
+      sources: [
+        "src/features/membership/members/rules/*.ts",
+        "src/features/membership/account/removal/{device-history,removal-rules}.ts",
+      ],
+      tests: ["test/membership/{revocation-*,invite-endings,child-cut,device-removal}.test.ts"],
+    },
   ],
   keys: [
     {
@@ -29,11 +39,31 @@ export const SUBJECTS: Readonly<Record<string, readonly Part[]>> = {
       tests: ["test/**/*.test.ts"],
     },
   ],
+  leaving: [
+    {
+      folder: "packages/node",
+      sources: ["src/features/membership/account/leaving/*-rules.ts"],
+      tests: ["test/membership/{deletion,leaving,sign-out}-rules.test.ts"],
+    },
+  ],
   pruning: [
     {
       folder: "packages/kernel",
       sources: ["src/prune/*.ts"],
       tests: ["test/prune/*.test.ts", "test/log/in-steps.test.ts"],
+    },
+  ],
+  recovery: [
+    {
+      folder: "packages/node",
+      sources: [
+        "src/features/membership/account/recovery/*.ts",
+        "src/features/membership/account/sources/{explain-for-recovery,order-sources}.ts",
+        "src/features/membership/account/move/{move-checks,renewal-plan,switch-steps,team-steps}.ts",
+        "src/features/membership/account/data-move/data-move-rules.ts",
+        "src/features/membership/people/judge-copy.ts",
+      ],
+      tests: ["test/membership/{recovery,move}-*.test.ts"],
     },
   ],
   quotas: [
@@ -50,7 +80,7 @@ export const SUBJECTS: Readonly<Record<string, readonly Part[]>> = {
     {
       folder: "packages/types/rows",
       sources: ["src/{state,write,select,follow}/*.ts"],
-      tests: ["test/**/!(contract).test.ts"],
+      tests: ["test/**/!(contract|contract.ci).test.ts"],
     },
   ],
   hooks: [{ folder: "packages/sdk/react", sources: ["src/*.ts"], tests: ["test/*.test.ts"] }],

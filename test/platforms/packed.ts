@@ -14,5 +14,7 @@ export async function packed(into: string, names: readonly string[]): Promise<st
 export async function installInto(project: string, words: readonly string[]): Promise<void> {
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), JSON.stringify({ type: "module" }));
-  await outputOf(["npm", "install", "--ignore-scripts", ...words], { cwd: project });
+  await outputOf(["npm", "install", "--ignore-scripts", "--no-audit", "--prefer-offline", ...words], {
+    cwd: project,
+  });
 }

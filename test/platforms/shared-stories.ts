@@ -31,14 +31,7 @@ export function lineOf(program: RunningProgram, start: string): Promise<string> 
 }
 
 export function itRunsPrograms(tried: Runtime, linuxProject: string): void {
-  const linux: Runtime = {
-    project: linuxProject,
-    command: (...words) => [process.execPath, ...words],
-    place: (cwd) => ({ cwd }),
-  };
-  const start = ({ project, command, place }: Runtime, cwd: string, file: string, ...words: string[]) =>
-    new RunningProgram(command(join(project, file), ...words), place(cwd));
-  const inviteOf = async (program: RunningProgram) => (await lineOf(program, "invite: ")).split(" ")[1]!;
+  const linux = nodeIn(linuxProject);
 
   it("shares the map of the first program", async () => {
     const folder = temporaryDirectory();
@@ -48,21 +41,7 @@ export function itRunsPrograms(tried: Runtime, linuxProject: string): void {
       expect(await lineOf(laptop, `${name} started at `)).toBe(await lineOf(phone, `${name} started at `));
   });
 
-  it.each([
-    ["creates", tried, linux],
-    ["joins", linux, tried],
-  ])("%s an encrypted team, and both read what the other has written", async (_, first, second) => {
-    const folder = temporaryDirectory();
-    const ann = start(first, folder, "encrypted-team.mjs", "ann");
-    const ben = start(second, folder, "encrypted-team.mjs", "ben", await inviteOf(ann));
-    const hashes = ["ann", "ben"].map(
-      (name) => `${name}: ${createHash("sha256").update(name.repeat(5_000)).digest("hex")}`,
-    );
-    for (const device of [ann, ben]) {
-      const lines = await Promise.all(["ann: ", "ben: "].map((each) => lineOf(device, each)));
-      expect(lines).toEqual(hashes);
-    }
-  });
+  itSharesTeams(tried, linuxProject);
 
   it("refuses a second process, and after a kill has each acknowledged write and its state", async () => {
     const folder = temporaryDirectory();
@@ -88,4 +67,41 @@ export function itRunsPrograms(tried: Runtime, linuxProject: string): void {
       acknowledged = Number((await lineOf(writer, "has ")).slice(4));
     }
   });
+}
+
+export function itSharesTeams(tried: Runtime, linuxProject: string): void {
+  const linux = nodeIn(linuxProject);
+
+  it.each([
+    ["creates", tried, linux],
+    ["joins", linux, tried],
+  ])("%s an encrypted team, and both read what the other has written", async (_, first, second) => {
+    const folder = temporaryDirectory();
+    const ann = start(first, folder, "encrypted-team.mjs", "ann");
+    const ben = start(second, folder, "encrypted-team.mjs", "ben", await inviteOf(ann));
+    const hashes = ["ann", "ben"].map(
+      (name) => `${name}: ${createHash("sha256").update(name.repeat(5_000)).digest("hex")}`,
+    );
+    for (const device of [ann, ben]) {
+      const lines = await Promise.all(["ann: ", "ben: "].map((each) => lineOf(device, each)));
+      expect(lines).toEqual(hashes);
+    }
+  });
+}
+
+function nodeIn(project: string): Runtime {
+  return { project, command: (...words) => [process.execPath, ...words], place: (cwd) => ({ cwd }) };
+}
+
+function start(
+  { project, command, place }: Runtime,
+  cwd: string,
+  file: string,
+  ...words: string[]
+): RunningProgram {
+  return new RunningProgram(command(join(project, file), ...words), place(cwd));
+}
+
+async function inviteOf(program: RunningProgram): Promise<string> {
+  return (await lineOf(program, "invite: ")).split(" ")[1]!;
 }

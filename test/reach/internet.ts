@@ -135,9 +135,4 @@ export class Home implements Network {
       `nft 'add rule ip router before iifname eth0 meta l4proto { tcp, udp } th dport ${outsidePort} dnat to ${member.host}:${await member.port()}'`,
     );
   }
-
-  /** Drops the packets that match an nft expression. */
-  async block(match: string): Promise<void> {
-    await this.router.sh(`nft 'add rule ip router through ${match} drop'`);
-  }
 }

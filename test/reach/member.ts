@@ -42,7 +42,7 @@ export class Member extends Daemon {
 
   /** Creates a store that the others join. */
   async share(...others: Member[]): Promise<void> {
-    await this.answer("store", "create", "--root");
+    await this.createWithoutAccount();
     for (const other of others) await this.admit(other);
   }
 

@@ -15,6 +15,7 @@ import {
 import type { KeeperDaemon } from "../harness/daemons/keeper-daemon.ts";
 import { unpackReleasedData, type Release } from "../harness/releases/index.ts";
 import { until } from "../harness/until.ts";
+import { connect, untilMigrated } from "./migrated.ts";
 
 /** A store, a command, and what it prints. */
 type Read = readonly [string, string, RegExp];
@@ -45,8 +46,26 @@ export function itGoesOnInMesh(team: OldTeam): void {
   it(`"${team.root}" of ${team.release}${updates} goes on`, () => expectToGoOn(team));
 }
 
+/** Only the start of that story: the export, the keeper and the nodes open, and take a write. */
+export function itOpensInMesh(team: OldTeam): void {
+  it(`"${team.root}" of ${team.release} opens, and takes a write`, () => expectToOpen(team));
+}
+
+/** For a release whose keeper and export another of its teams tests. */
+export function itIsMigratedInMesh(team: OldTeam): void {
+  it(`"${team.root}" of ${team.release} is migrated`, () => expectToMigrate(team));
+}
+
 function expectToGoOn(team: OldTeam): Promise<void> {
   return new Story(team).play();
+}
+
+async function expectToOpen(team: OldTeam): Promise<void> {
+  await new Story(team).open();
+}
+
+function expectToMigrate(team: OldTeam): Promise<void> {
+  return new Story(team).migrate();
 }
 
 class Story {
@@ -61,26 +80,54 @@ class Story {
     if (team.updatedTo) unpackReleasedData(`${team.release}-to-${team.updatedTo}`, this.#directory);
   }
 
-  async play(): Promise<void> {
-    const { root, owner, hasKeeper, hasExport } = this.#team;
+  async open(): Promise<{
+    ada: SharedStore;
+    ben: SharedStore;
+    keeper: KeeperDaemon | undefined;
+    phrase: string[];
+  }> {
+    const { root, hasKeeper, hasExport } = this.#team;
     const phrase = hasKeeper ? ["--phrase-file", this.#path("phrase.txt")] : [];
     if (hasExport) await this.#import(`${root}.lattice`, phrase);
     const keeper = hasKeeper ? await this.#keeper() : undefined;
     if (keeper) await this.#backUp(keeper);
-    const [ada, ben, newcomer] = await Promise.all([
-      this.#node(owner),
-      this.#node("ben"),
-      this.#node("newcomer"),
-    ]);
-    // All have other ports than they had then.
-    const { addresses } = await ben.node.json<{ addresses: string[] }>("node", "status");
-    await ada.answer(`peer connect 127.0.0.1:${addresses.at(-1)!.split("/")[4]}`);
+    const [ada, ben] = await this.#meet();
     if (keeper) await ada.answer(`keeper add ${await keeper.token()}`);
     await this.#write(ben, "updated");
     await this.#expectWhole(ada, ben);
+    return { ada, ben, keeper, phrase };
+  }
 
+  async play(): Promise<void> {
+    const { ada, ben, keeper, phrase } = await this.open();
+    const newcomer = await this.#node("newcomer");
     await this.#checkpoint(ada, ben);
     if (keeper) await ada.answer("peer revoke --device phone --force --yes");
+    await this.#replaceBen({ ada, ben, newcomer });
+
+    await ada.answer(`store export ${this.#path("later.lattice")}`);
+    const link = await ada.answer("peer link");
+    // Each waits only for their own writes.
+    if (keeper) for (const member of [ada, newcomer]) await member.answer("store wait keeper");
+    await Promise.all([ada.node.stop(), newcomer.node.stop()]);
+    if (keeper) await this.#recoverFromBackup(keeper, [link, ...phrase]);
+    await this.#import("later.lattice", phrase);
+  }
+
+  async migrate(): Promise<void> {
+    await this.#expectWhole(...(await this.#meet()));
+  }
+
+  /** Starts the owner and Ben. The owner's node migrates the stores when it meets Ben's. */
+  async #meet(): Promise<[SharedStore, SharedStore]> {
+    const members = await Promise.all([this.#node(this.#team.owner), this.#node("ben")]);
+    const [ada, ben] = members;
+    await connect(ada.node, ben.node);
+    await untilMigrated(ada.node, ben.node);
+    return members;
+  }
+
+  async #replaceBen({ ada, ben, newcomer }: Record<"ada" | "ben" | "newcomer", SharedStore>): Promise<void> {
     await ada.answer("peer revoke ben --yes");
     await this.#write(ada, "removed");
     await until(async () => expectRefusal(await ben.run("store sync"), "has removed this node"));
@@ -92,14 +139,6 @@ class Story {
     await ada.answer("store upgrade --yes");
     await this.#write(newcomer, "joined");
     await this.#expectWhole(ada, newcomer);
-
-    await ada.answer(`store export ${this.#path("later.lattice")}`);
-    const link = await ada.answer("peer link");
-    // Each waits only for their own writes.
-    if (keeper) for (const member of [ada, newcomer]) await member.answer("store wait keeper");
-    await Promise.all([ada.node.stop(), newcomer.node.stop()]);
-    if (keeper) await this.#recoverFromBackup(keeper, [link, ...phrase]);
-    await this.#import("later.lattice", phrase);
   }
 
   async #import(file: string, phrase: readonly string[]): Promise<void> {
@@ -141,7 +180,7 @@ class Story {
   }
 
   async #recoverFromBackup(keeper: KeeperDaemon, words: readonly string[]): Promise<void> {
-    const restored = newKeeper({ directory: await this.#backUp(keeper), port: keeper.port });
+    const restored = newKeeper({ ...IN_PROCESS, directory: await this.#backUp(keeper), port: keeper.port });
     await keeper.stop();
     const [recovered] = await Promise.all([this.#node("recovered"), restored.start()]);
     await recovered.node.answer("team", "join", ...words);

@@ -11,7 +11,7 @@ import {
   temporaryDirectory,
 } from "../harness/daemons/index.ts";
 import { unpackReleasedData, type Release } from "../harness/releases/index.ts";
-import { itGoesOnInMesh } from "./later-in-mesh.ts";
+import { itGoesOnInMesh, itIsMigratedInMesh, itOpensInMesh } from "./later-in-mesh.ts";
 
 const KEYS = /kept +by cara\nlater +new key\nplan +secret/;
 const FILE_HASH = "2f55905fcbc667f9";
@@ -25,7 +25,7 @@ const ROWS = [
 export function itGoesOnWithAccount(release: Release): void {
   const account = { release, owner: "laptop", hasKeeper: true } as const;
 
-  itGoesOnInMesh({
+  itIsMigratedInMesh({
     ...account,
     root: "flat",
     data: "team-data",
@@ -33,7 +33,8 @@ export function itGoesOnWithAccount(release: Release): void {
     reads: [["team-data", "list", KEYS]],
   });
 
-  itGoesOnInMesh({
+  const itPlays = release === "0.6" ? itGoesOnInMesh : itOpensInMesh;
+  itPlays({
     ...account,
     root: "tracker",
     data: "app-tables",
@@ -88,7 +89,7 @@ function itKeepsAccount(release: Release): void {
 
   it("a member's new phrase recovers their team from the keeper", async () => {
     const directory = unpacked(release);
-    const keeper = newKeeper({ directory: join(directory, "keeper") });
+    const keeper = newKeeper({ ...IN_PROCESS, directory: join(directory, "keeper") });
     const [tracker] = await Promise.all([trackerIn(join(directory, "recovered")), keeper.start()]);
     const phrase = join(directory, "dans-phrase.txt");
     await tracker.node.answer("account", "recover", `127.0.0.1:${keeper.port}`, "--phrase-file", phrase);

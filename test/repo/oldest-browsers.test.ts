@@ -49,6 +49,8 @@ const BUNDLES = [
       "Uint8Array.fromHex",
       ".toHex(",
       ".fromHex(",
+      ...["Uint8Array.fromBase64", ".fromBase64(", ".toBase64("],
+      ...["Error.captureStackTrace", ".captureStackTrace(", ".resize("],
     ],
   },
   {

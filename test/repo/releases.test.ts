@@ -17,6 +17,6 @@ test("the manifests and the deployments have the version of the code", () => {
 });
 
 test("the tests go on with the data of each release", () => {
-  const files = RELEASES.map((release) => `test/released/data-of-${release.replace(".", "-")}.test.ts`);
+  const files = RELEASES.map((release) => `test/released/data-of-${release.replace(".", "-")}.ci.test.ts`);
   expect(files.filter((path) => !existsSync(join(root, path)))).toEqual([]);
 });

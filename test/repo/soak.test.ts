@@ -61,7 +61,7 @@ it("a pair of events is missing only if all searches have missed it", () => {
 it("a part names a world, a folder or a file", () => {
   expect(workOf(["kernel", "kubernetes"])).toMatchObject({
     worlds: ["kernel"],
-    tests: ["test/cluster/kubernetes/kubernetes.test.ts"],
+    tests: ["test/cluster/kubernetes/kubernetes.soak.test.ts"],
   });
   expect(workOf(["./test/repo/build.test.ts"]).tests).toEqual(["test/repo/build.test.ts"]);
   expect(all.tests).not.toContain("test/repo/build.test.ts");

@@ -2,8 +2,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { root, toSlashes } from "../../scripts/run.ts";
-import { SOAK_ONLY } from "../../scripts/tiers/soak-only.ts";
-import { filesOf, TEST_GROUPS, testFiles } from "../../scripts/tiers/test-groups.ts";
+import { filesOf, testFiles } from "../../scripts/tiers/test-groups.ts";
 
 const quickFiles = filesOf("verify");
 
@@ -19,16 +18,11 @@ it("each test file of the repository belongs to a tier", () => {
   expect(strays, 'name each file NAME.test.ts, and put it into a folder "test" of its package').toEqual([]);
 });
 
-it("soak alone runs only the files that its list names one by one", () => {
-  expect(filesOf("soak").toSorted()).toEqual(Object.keys(SOAK_ONLY));
-});
-
-it("each pattern of a group names a file, so that none changes its tier with its name", () => {
-  const patterns = TEST_GROUPS.flatMap(({ files, except = [] }) => [...files, ...except]).flatMap(
-    alternativesOf,
-  );
-  expect(patterns.filter((pattern) => globSync(pattern, { cwd: root }).length === 0)).toEqual([]);
-});
+it.each(filesOf("soak"))("%s says why CI does not run it", (file) =>
+  expect(readFileSync(join(root, file), "utf8")).toMatch(
+    /Only soak runs this file, because it (needs|takes over two minutes alone)/,
+  ),
+);
 
 it.each([
   "apps/cli",
@@ -44,10 +38,3 @@ it("no test of `pnpm verify` skips itself on another system, which would fail th
   );
   expect(skipping).toEqual(["packages/proof/check/test/porcupine-data.test.ts"]);
 });
-
-/** Expands braces, so that each name in them must exist. */
-function alternativesOf(pattern: string): string[] {
-  const [braces, names] = /\{(.*?)\}/.exec(pattern) ?? [];
-  if (braces === undefined) return [pattern];
-  return names!.split(",").flatMap((name) => alternativesOf(pattern.replace(braces, name)));
-}

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import type axe from "axe-core";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import type { WatchedPage } from "./browser.ts";
+import { isThorough, type WatchedPage } from "./browser.ts";
 
 interface Violation {
   readonly rule: string;
@@ -13,7 +13,23 @@ interface Violation {
 const AXE = readFileSync(new URL(import.meta.resolve("axe-core/axe.min.js")), "utf8");
 
 /** Only these rules can give another result in another theme. */
-export const COLOR_RULES: readonly string[] = ["color-contrast", "link-in-text-block"];
+const COLOR_RULES: readonly string[] = ["color-contrast", "link-in-text-block"];
+
+type Theme = "light" | "dark";
+
+/** Checks the page in the usual theme. A thorough run checks the colors of the other theme first. */
+export async function expectAccessibleInThemes(
+  { page }: Pick<WatchedPage, "page">,
+  usual: Theme,
+  takePicture: (theme: Theme) => Promise<unknown>,
+): Promise<void> {
+  const other = usual === "light" ? "dark" : "light";
+  for (const theme of isThorough ? ([other, usual] as const) : [usual]) {
+    await page.emulateMedia({ colorScheme: theme });
+    await takePicture(theme);
+    await expectAccessible({ page }, theme === usual ? undefined : COLOR_RULES);
+  }
+}
 
 /** Checks what the page currently shows. Default: with all rules of axe. */
 export async function expectAccessible(

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import type { BrowserContext, Locator, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe } from "vitest";
 import type { Daemon } from "../harness/daemons/index.ts";
+import { isSoak } from "../harness/effort.ts";
 import { CHROMIUM, launchChromium, type ChromiumOptions } from "../harness/launch-chromium.ts";
 
 const isThere = existsSync(CHROMIUM);
@@ -16,6 +17,9 @@ export async function expectShown(locator: Locator): Promise<void> {
 
 /** Folder for the screenshots in the documentation. Default: none are taken. */
 export const pictures = process.env["LATTICE_WEB_PICTURES"];
+
+/** Adds the repetitions that take most of the time: the second screen, the second theme and the whole way of the focus. */
+export const isThorough = isSoak || pictures !== undefined;
 
 export function describeInBrowser(name: string, body: () => void): void {
   const title = isThere ? name : `${name} (skipped: there is no Chromium at ${CHROMIUM})`;

@@ -1,5 +1,5 @@
 /** Browsers that keep their data, and can be killed. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { BrowserContext, Page } from "playwright-core";
@@ -12,8 +12,6 @@ interface ProfileOptions {
   readonly canGoOffline?: boolean;
   /** Needed for settings and permissions. */
   readonly isFull?: boolean;
-  /** What the user has chosen in the settings. */
-  readonly preferences?: object;
   readonly flags?: () => readonly string[];
 }
 
@@ -29,8 +27,6 @@ export class Profile {
     this.#options = options;
     beforeAll(() => {
       this.#directory = mkdtempSync(join(tmpdir(), "lattice-chromium-"));
-      mkdirSync(join(this.#directory, "Default"));
-      writeFileSync(join(this.#directory, "Default/Preferences"), JSON.stringify(options.preferences ?? {}));
     });
     afterAll(async () => {
       await this.close();

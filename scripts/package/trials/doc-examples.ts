@@ -23,11 +23,13 @@ const WRONG = "wrong.js";
 export const JSON_TYPE_TUTORIAL: Use = {
   files: () => {
     const files = examplesInDocument(STORE_TYPES).filter(({ code }) => code.startsWith("// "));
-    return Object.fromEntries(files.map(({ fileName, code }) => [`my-app/${fileName}`, code]));
+    return Object.fromEntries(files.map(({ fileName, code }) => [`my-app/${fileName}`, withHistory(code)]));
   },
   command: inShell("my-app", [
     installCommandOf("store-types.md").replace("CHECKOUT", "../lattice"),
-    "npm test -- src/types.test.ts --test-timeout 300000",
+    // The testkit records a history only outside CI.
+    "CI= BUILD_NUMBER= TF_BUILD= npm test -- src/types.test.ts --test-timeout 300000",
+    "test -s src/score.history.json",
     "node_modules/.bin/lattice --embedded --data data --types src/types.ts",
   ]),
   input: "store create score --root --type example:score\nsubmit add=5\nsubmit add=-2\nread\n",
@@ -79,6 +81,11 @@ export const EXAMPLE_TYPES: Use = {
     return `${findExamples().length} examples that compile`;
   },
 };
+
+/** Follows the step "Keep old results". Only this trial runs it with the version of fast-check that the docs install. */
+function withHistory(code: string): string {
+  return code.replace("describeStore(score, {", 'describeStore(score, { history: "score.history.json",');
+}
 
 function tarballsBeyondStarter(): string[] {
   const starter = readFileSync(join(root, "apps/create/template/package.json"), "utf8");

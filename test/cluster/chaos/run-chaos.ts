@@ -40,6 +40,8 @@ export interface ChaosOptions {
   readonly seconds: number;
   readonly seed: number;
   readonly faults: readonly Fault[];
+  /** Faults that even a short run must have. */
+  readonly opening?: readonly Fault[];
   readonly flags?: readonly string[];
   /** For this run only. Receives the report of a violation. */
   readonly directory: string;
@@ -92,7 +94,7 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosResult> {
   world.note(`${program.name} is ready`);
   const load = new Load(world, options);
   const guard = watchProcesses(world);
-  await runSchedule(world, { seed, seconds, faults });
+  await runSchedule(world, { seed, seconds, faults, opening: options.opening });
   world.note("heal");
   const isHealed = await heal(world);
   if (isHealed) await delay(CALM_MS);

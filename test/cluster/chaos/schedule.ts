@@ -8,6 +8,8 @@ export interface ScheduleOptions {
   readonly seed: number;
   readonly seconds: number;
   readonly faults: readonly Fault[];
+  /** These come first, whatever the seed, and are undone at once. */
+  readonly opening?: readonly Fault[] | undefined;
 }
 
 const PAUSE_MS = { least: 200, more: 2_000 } as const;
@@ -16,13 +18,14 @@ const LASTING_MS = { least: 300, more: 9_000 } as const;
 /** Resolves when all faults are undone. */
 export async function runSchedule(
   world: ChaosWorld,
-  { seed, seconds, faults }: ScheduleOptions,
+  { seed, seconds, faults, opening = [] }: ScheduleOptions,
 ): Promise<void> {
   const below = seededNumbers(seed);
   const endAt = performance.now() + seconds * 1000;
   const under = new Set<Promise<void>>();
   const underMax = Math.max(2, Math.floor(world.size / 2) + 1);
   const deck: Fault[] = [];
+  for (const fault of opening) await runFault(world, fault, { forMs: 0, pick: seededNumbers(seed) });
   while (performance.now() < endAt) {
     await delay(Math.min(PAUSE_MS.least + below(PAUSE_MS.more), Math.max(0, endAt - performance.now())));
     while (under.size >= underMax) await Promise.race(under);

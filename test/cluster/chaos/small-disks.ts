@@ -28,6 +28,13 @@ export class SmallDisks implements Disposable {
     execFileSync("umount", ["--lazy", path]);
   }
 
+  /** Mounts an empty file system over that of a member, and returns a function that removes it again. */
+  cover(name: string): () => void {
+    const path = this.#pathByName.get(name)!;
+    execFileSync("mount", ["-t", "tmpfs", "-o", "mode=0700", "tmpfs", path]);
+    return () => void execFileSync("umount", ["--lazy", path]);
+  }
+
   fill(name: string): void {
     const file = openSync(this.#ballast(name), "a");
     try {

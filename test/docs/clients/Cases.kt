@@ -1,5 +1,5 @@
 /**
- * Uses the Kotlin client. clients.test.ts expects the same from every client.
+ * Uses the Kotlin client. clients.ci.test.ts expects the same from every client.
  *
  * Arguments: the port of a node and an unused port, or the port of a server whose stream to watch.
  */

@@ -1,4 +1,4 @@
-"""Uses the Python client. clients.test.ts expects the same from every client.
+"""Uses the Python client. clients.ci.test.ts expects the same from every client.
 
 Arguments: the port of a node and an unused port, or the port of a server whose stream to watch.
 """

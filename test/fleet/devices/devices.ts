@@ -6,7 +6,7 @@ import { suiteDirectory } from "../../harness/temporary-directory.ts";
 import { appPage } from "../../web/page-files.ts";
 import { Site } from "../../web/site.ts";
 import type { Entrance } from "../../harness/fleet/caddy.ts";
-import { Device } from "../../harness/fleet/device.ts";
+import { RemoteApp } from "../../harness/fleet/remote-app.ts";
 import { nodeDevice } from "../../harness/fleet/node-device.ts";
 
 const PROGRAM = join(import.meta.dirname, "page.program.ts");
@@ -30,7 +30,7 @@ export class Devices {
   }
 
   /** The kinds take turns. */
-  async open(entrance: Entrance, turn: number): Promise<Device> {
+  async open(entrance: Entrance, turn: number): Promise<RemoteApp> {
     const kind = this.kinds[turn % this.kinds.length]!;
     if (kind === "node") return nodeDevice(entrance);
     if (kind === "previous node") return nodeDevice(entrance, { isPrevious: true });
@@ -38,6 +38,6 @@ export class Devices {
     // Such a page has its own storage, which ends with it.
     const page = await this.#chromium.browser()!.newPage();
     await page.goto(site.url(), { timeout: 0 });
-    return new Device(kind, page);
+    return new RemoteApp(kind, page);
   }
 }

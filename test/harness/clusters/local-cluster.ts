@@ -117,6 +117,19 @@ export class LocalCluster implements AsyncDisposable {
     return this.clock.hurry(this.#settle());
   }
 
+  /** Runs the initial members until all have founded their cluster, which is before its first election. */
+  async found(
+    names: readonly string[],
+    overridesOf: (name: string) => Overrides = () => ({}),
+  ): Promise<void> {
+    for (const name of names) await this.seatOf(name);
+    const since = this.log.length;
+    for (const name of names) await this.start(name, { electionTimeoutMs: 50_000, ...overridesOf(name) });
+    const isFounder = (line: string): boolean => line.includes("has founded cluster");
+    await until(() => this.log.slice(since).filter(isFounder).length === names.length);
+    await Promise.all(names.map((name) => this.stop(name)));
+  }
+
   async follower(): Promise<TestMember> {
     const leader = await this.leader();
     return this.all.find((each) => each !== leader)!;

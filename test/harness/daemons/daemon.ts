@@ -1,4 +1,4 @@
-/** A node in a process of its own, and the commands that a user runs against it. It ends with this process. */
+/** A node, usually in a process of its own, and the commands that a user runs against it. It ends with this process. */
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { join } from "node:path";
 import { LATTICE, NodeProcess, type Answer } from "../../../apps/cli/demo/node-process.ts";
@@ -21,6 +21,11 @@ export interface DaemonOptions {
   readonly wrapper?: readonly string[];
   /** JavaScript that each process runs before the command. */
   readonly preload?: string | undefined;
+  /**
+   * Runs the daemon from its sources in this process, with a real socket and disk. That costs a fraction of a process, but
+   * leaves no process id, exit code, wrapper or preload. Every signal stops it cleanly.
+   */
+  readonly isInProcess?: boolean;
 }
 
 const running = new Set<Daemon>();
@@ -31,20 +36,33 @@ process.once("exit", () => {
 export class Daemon extends NodeProcess {
   readonly #options: DaemonOptions;
   #pagePort: number | undefined;
+  /** The latest daemon that has run in this process. */
+  #inProcess: InProcessCommand | undefined;
 
   constructor(options: DaemonOptions) {
     super(options.directory, options.env, options.program);
     this.#options = options;
   }
 
+  get isInProcess(): boolean {
+    return this.#options.isInProcess === true;
+  }
+
+  override get errors(): Promise<string> {
+    return this.#inProcess?.answer.then(({ err }) => err) ?? super.errors;
+  }
+
   override async start(...more: string[]): Promise<string> {
     const { flags = [], hasPage = false } = this.#options;
     const page = hasPage ? ["--web", `${(this.#pagePort ??= await freePort())}`] : [];
+    const allFlags = [...page, ...flags, ...more];
+    if (this.isInProcess) return await this.#startInProcess(allFlags);
     running.add(this);
-    return await super.start(...page, ...flags, ...more);
+    return await super.start(...allFlags);
   }
 
   override async end(signal: NodeJS.Signals): Promise<void> {
+    this.#inProcess?.terminate();
     await super.end(signal);
     // The pipe closes only when the processes inside a wrapper have ended too.
     await this.errors;
@@ -61,7 +79,7 @@ export class Daemon extends NodeProcess {
   /** Today's commands run in this process, because starting one takes much longer than most commands do. */
   override run(words: readonly string[], input = ""): Promise<Answer> {
     const opensNode = words.includes("--embedded") || words.includes("--daemon");
-    if (opensNode || this.program !== LATTICE) return this.runProcess(words, input);
+    if ((opensNode && !this.isInProcess) || this.program !== LATTICE) return this.runProcess(words, input);
     return new InProcessCommand(words, { env: this.env, input }).answer;
   }
 
@@ -98,6 +116,12 @@ export class Daemon extends NodeProcess {
   /** The guest joins the current store without an account, with an invite that has these flags. */
   async admit(guest: Daemon, ...flags: string[]): Promise<void> {
     await guest.joinWithoutAccount(await this.answer("peer", "invite", ...flags));
+  }
+
+  async #startInProcess(flags: readonly string[]): Promise<string> {
+    if (this.#inProcess?.isRunning === true) throw new Error("the daemon runs already");
+    this.#inProcess = new InProcessCommand([this.mode, ...flags], { env: this.env });
+    return await this.#inProcess.ready();
   }
 
   async #withClient(use: (client: LatticeClient) => Promise<unknown>): Promise<void> {

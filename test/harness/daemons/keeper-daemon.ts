@@ -7,7 +7,7 @@ export interface KeeperOptions {
   readonly hasBrowsers?: boolean;
 }
 
-/** A keeper in a process of its own. Its commands are those of its operator. */
+/** A keeper, usually in a process of its own. Its commands are those of its operator. */
 export class KeeperDaemon extends Daemon {
   protected override readonly mode = "keeper";
   /** Teams find a keeper only at the address in its token, so a successor must be given this port. */

@@ -1,4 +1,3 @@
-import { expect } from "vitest";
 import type { LatticeClient } from "../../../packages/api/src/index.ts";
 import { kvstoreV1 } from "../../../packages/kvstore/src/index.ts";
 import type { Daemon } from "./daemon.ts";
@@ -38,25 +37,6 @@ export class KeyValues implements AsyncDisposable {
       cursor = next;
     } while (cursor.length > 0);
     return found;
-  }
-
-  /** Many writes are concurrent. */
-  async putMany(count: number): Promise<void> {
-    let next = 0;
-    const writer = async (): Promise<void> => {
-      for (let at = next++; at < count; at = next++) await this.put(`many-${at}`, `${at}`.repeat(20));
-    };
-    await Promise.all(Array.from({ length: 256 }, writer));
-  }
-
-  async digest(): Promise<string> {
-    const { digest, intentionCount } = await this.client.store.digest({ store: this.store });
-    return `${Buffer.from(digest).toString("hex")} of ${intentionCount}`;
-  }
-
-  async sync(): Promise<void> {
-    const { peers } = await this.client.store.sync({ store: this.store });
-    expect(peers).toMatchObject([{ error: "", same: true }]);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -6,15 +6,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, onTestFinished } from "vitest";
 import { temporaryDirectory } from "../temporary-directory.ts";
 import { Daemon, type DaemonOptions } from "./daemon.ts";
-import { InProcessNode } from "./in-process-node.ts";
 import { KeeperDaemon, type KeeperOptions } from "./keeper-daemon.ts";
 import { previousCommand } from "../releases/index.ts";
 
 interface Options extends Partial<DaemonOptions> {
   /** Runs the previous release instead of today's build. */
   readonly isPrevious?: boolean;
-  /** Such a node takes only a directory and an environment. */
-  readonly isInProcess?: boolean;
 }
 
 export const IN_PROCESS = { isInProcess: true } as const;
@@ -29,7 +26,7 @@ export async function startPair(options: Options = {}): Promise<[Daemon, Daemon]
 
 /** Starts a node that has nothing but the identity of another one. */
 export async function withIdentityOf(old: Daemon): Promise<Daemon> {
-  const node = newNode({ isInProcess: old instanceof InProcessNode });
+  const node = newNode({ isInProcess: old.isInProcess });
   const file = join(temporaryDirectory(), "identity.txt");
   await old.answer("node", "identity", "export", file);
   await node.answer("node", "identity", "import", file);
@@ -45,7 +42,7 @@ export async function startNode(options: Options = {}): Promise<Daemon> {
 
 /** The node is not started. */
 export function newNode(options: Options = {}): Daemon {
-  return killedAfterTest(nodeWith(options));
+  return killedAfterTest(new Daemon(completed(options)));
 }
 
 /** The keeper is not started. */
@@ -57,7 +54,7 @@ export function newKeeper(options: Options & KeeperOptions = {}): KeeperDaemon {
 export function sharedNode(options: Omit<Options, "directory" | "isPrevious"> = {}): Daemon {
   // A suite that is filtered out runs no hooks, so only the hook creates the directory.
   const directory = join(tmpdir(), `lattice-e2e-${randomUUID().slice(0, 8)}`);
-  const node = nodeWith({ ...options, directory });
+  const node = new Daemon(completed({ ...options, directory }));
   beforeAll(async () => {
     mkdirSync(directory, { mode: 0o700 });
     await node.start();
@@ -67,10 +64,6 @@ export function sharedNode(options: Omit<Options, "directory" | "isPrevious"> = 
     rmSync(directory, { recursive: true, force: true });
   });
   return node;
-}
-
-function nodeWith({ isInProcess = false, ...options }: Options): Daemon {
-  return new (isInProcess ? InProcessNode : Daemon)(completed(options));
 }
 
 function completed({ isPrevious, directory = temporaryDirectory(), ...rest }: Options): DaemonOptions {

@@ -1,10 +1,16 @@
 /** A bucket in memory. Its listings are as awkward as S3 allows: each page is short, and follows an empty one. */
 import { createHash } from "node:crypto";
 import type { Forward } from "./bucket-behaviours.ts";
-import { listing, refusal, type S3Answer, type S3Request } from "./s3-server.ts";
+import { listing, refusal, serveS3, type S3Answer, type S3Request, type S3Server } from "./s3-server.ts";
 
 export const MEMORY_BUCKET_PATH = "/keeper";
 const PAGE_KEYS_MAX = 2;
+
+/** Serves an empty one on the loopback. It checks no signature, and costs a fraction of SeaweedFS. */
+export async function serveMemoryBucket(): Promise<S3Server> {
+  const server = await serveS3(memoryBucket());
+  return { ...server, url: server.url + MEMORY_BUCKET_PATH };
+}
 
 export function memoryBucket(): Forward {
   const objects = new Map<string, S3Answer>();

@@ -17,7 +17,14 @@ const NOBODY = 65_534;
 export const USER: { uid: number; gid: number } | undefined =
   process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : undefined;
 const OPTIONS = { ...USER, cwd: "/" };
-const SETTINGS = ["listen_addresses=127.0.0.1", "unix_socket_directories=", "max_connections=500"];
+const SETTINGS = ["listen_addresses=127.0.0.1", "max_connections=500"];
+
+interface StartOptions {
+  /** It also listens on a Unix socket in each of these directories. */
+  readonly socketDirectories?: readonly string[];
+  /** Each is `NAME=VALUE`, and replaces the usual value. */
+  readonly settings?: readonly string[];
+}
 
 /** Debian's PostgreSQL on the loopback, with a password. */
 export class Postgres {
@@ -26,10 +33,12 @@ export class Postgres {
   readonly url: string;
   readonly #directory = mkdtempSync(join(tmpdir(), "lattice-postgres-"));
   readonly #data = join(this.#directory, "data");
+  #options: StartOptions = {};
   #process: ServerProcess | undefined;
 
-  static async start(): Promise<Postgres> {
+  static async start(options: StartOptions = {}): Promise<Postgres> {
     const server = new Postgres(await freePort());
+    server.#options = options;
     const file = join(server.#directory, "password");
     writeFileSync(file, PASSWORD);
     const login = ["--username=postgres", "--auth=scram-sha-256", `--pwfile=${file}`];
@@ -45,8 +54,11 @@ export class Postgres {
     handOver(this.#directory);
   }
 
-  createDatabase(): Promise<string> {
-    return createDatabase(this.url);
+  /** Returns the URL of an empty database. Its owner is not a superuser, as in a hosted service. */
+  async createDatabase(): Promise<string> {
+    const name = `keeper_${randomBytes(6).toString("hex")}`;
+    await sql(this.url, `create database ${name} owner lattice`);
+    return `postgres://lattice:${PASSWORD}@127.0.0.1:${this.port}/${name}`;
   }
 
   /** From now on, each commit waits for the returned server, if that is synchronous. */
@@ -98,8 +110,10 @@ export class Postgres {
 
   /** Starts it again, with the same port and data. */
   async start(): Promise<void> {
-    const settings = [...SETTINGS, `port=${this.port}`].map((setting) => `--${setting}`);
-    this.#process ??= new ServerProcess([pathOf("postgres"), "-D", this.#data, ...settings], OPTIONS);
+    const { socketDirectories = [], settings = [] } = this.#options;
+    const sockets = `unix_socket_directories=${socketDirectories.join(",")}`;
+    const flags = [...SETTINGS, ...settings, sockets, `port=${this.port}`].map((setting) => `--${setting}`);
+    this.#process ??= new ServerProcess([pathOf("postgres"), "-D", this.#data, ...flags], OPTIONS);
     await this.#process.until((output) => output.includes("ready to accept"));
   }
 
@@ -117,13 +131,6 @@ export class Postgres {
   async #holds(condition: string): Promise<boolean> {
     return (await sql(this.url, `select ${condition}`))[0]![0] === "t";
   }
-}
-
-/** Takes a server's `url`, and returns that of an empty database. Its owner is not a superuser, as in a hosted service. */
-export async function createDatabase(serverUrl: string): Promise<string> {
-  const name = `keeper_${randomBytes(6).toString("hex")}`;
-  await sql(serverUrl, `create database ${name} owner lattice`);
-  return `postgres://lattice:${PASSWORD}@${new URL(serverUrl).host}/${name}`;
 }
 
 /** Returns the rows, with each value as text. */

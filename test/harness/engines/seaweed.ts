@@ -43,7 +43,7 @@ const FLAGS = [
   "-s3.port.iceberg=0",
 ];
 
-export interface SeaweedAddress {
+interface SeaweedAddress {
   readonly s3: string;
   /** Serves the same objects without keys, under `/buckets`. */
   readonly filer: string;
@@ -75,8 +75,15 @@ export class Seaweed {
     };
   }
 
-  createBucket(): Promise<string> {
-    return createBucket(this.address);
+  /** Returns the URL of an empty bucket. */
+  async createBucket(): Promise<string> {
+    const { s3, filer, master } = this.address;
+    const name = `keeper-${randomBytes(6).toString("hex")}`;
+    await until(() => isServed(`${filer}/buckets/${name}/`, { method: "POST" }));
+    await until(() => isServed(`${master}/vol/grow?collection=${name}&count=1`));
+    // The master takes no uploads in its first 15 seconds.
+    await until(() => isServed(`${master}/dir/assign?collection=${name}`));
+    return `${s3}/${name}`;
   }
 
   /** Starts it again, with the same ports and data. It then holds back uploads for 15 seconds. */
@@ -100,16 +107,6 @@ export class Seaweed {
     rmSync(this.#directory, { recursive: true, force: true });
     for (const socket of globSync(`/tmp/seaweedfs-*-grpc-{${this.#ports.join(",")}}.sock`)) rmSync(socket);
   }
-}
-
-/** Takes a server's `address`, and returns the URL of an empty bucket. */
-export async function createBucket({ s3, filer, master }: SeaweedAddress): Promise<string> {
-  const name = `keeper-${randomBytes(6).toString("hex")}`;
-  await until(() => isServed(`${filer}/buckets/${name}/`, { method: "POST" }));
-  await until(() => isServed(`${master}/vol/grow?collection=${name}&count=1`));
-  // The master takes no uploads in its first 15 seconds.
-  await until(() => isServed(`${master}/dir/assign?collection=${name}`));
-  return `${s3}/${name}`;
 }
 
 async function isServed(url: string, request?: RequestInit): Promise<boolean> {

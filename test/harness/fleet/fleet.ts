@@ -4,7 +4,6 @@ import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { BUCKET_KEYS, BucketFront, sql, type Postgres, type Seaweed } from "../engines/index.ts";
 import { freePort } from "../free-port.ts";
-import { previousCommand } from "../releases/index.ts";
 import { startCaddy, type Entrance } from "./caddy.ts";
 import { Machine } from "./machine.ts";
 import { Network, type Host, type Plug } from "./network.ts";
@@ -17,8 +16,6 @@ export interface FleetOptions {
   /** Puts a `network` and a strict `bucket` behind the processes, which costs time. */
   readonly hasCables?: boolean;
   readonly flags?: readonly string[];
-  /** The processes run the previous release until their update. */
-  readonly isPrevious?: boolean;
 }
 
 const OWNERS = "select t.id, p.address from lattice.teams t join lattice.processes p on p.id = t.owner";
@@ -95,7 +92,7 @@ export class Fleet {
   }
 
   async #open(): Promise<void> {
-    const { directory, count, flags = [], isPrevious } = this.#options;
+    const { directory, count, flags = [] } = this.#options;
     const hosts = Array.from({ length: count }, (_, at) => ({ name: `k${at + 1}`, ip: `127.0.1.${at + 1}` }));
     const nodePort = await freePort();
     const pagePort = await freePort();
@@ -118,7 +115,6 @@ export class Fleet {
       const machine = new Machine({
         ...{ name, keys, env: BUCKET_KEYS, logFile: this.logFile, wrapper: plug?.wrapper ?? [] },
         directory: join(directory, name),
-        program: isPrevious ? previousCommand() : undefined,
         metrics: `${ip}:${healthPort}`,
         flags: [`--listen=${ip}:${nodePort}`, ...common, ...engines],
       });

@@ -1,7 +1,7 @@
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Daemon, LATTICE, type DaemonOptions } from "../daemons/daemon.ts";
+import { Daemon, type DaemonOptions } from "../daemons/daemon.ts";
 import { until } from "../until.ts";
 
 interface MachineOptions extends DaemonOptions {
@@ -15,7 +15,6 @@ interface MachineOptions extends DaemonOptions {
 /** One process of a keeper, with its disk. */
 export class Machine extends Daemon {
   protected override readonly mode = "keeper";
-  declare protected program: string;
   readonly name: string;
   readonly #options: MachineOptions;
 
@@ -29,6 +28,11 @@ export class Machine extends Daemon {
 
   get readyUrl(): string {
     return `http://${this.#options.metrics}/ready`;
+  }
+
+  /** Resolves with what its `/health` says. */
+  async health(): Promise<string> {
+    return await (await fetch(`http://${this.#options.metrics}/health`)).text();
   }
 
   /** Resolves when a proxy would use it. */
@@ -45,18 +49,6 @@ export class Machine extends Daemon {
       appendFileSync(this.#options.logFile, String(text).replace(/^(?=.)/gm, `${this.name} `)),
     );
     return child;
-  }
-
-  /** The next start runs today's code on an empty disk, as a new container does. */
-  update(): void {
-    this.program = LATTICE;
-    this.wipe();
-  }
-
-  /** The next start runs the first program again, on an empty disk. */
-  rollBack(): void {
-    this.program = this.#options.program ?? LATTICE;
-    this.wipe();
   }
 
   /** Leaves only the keys, as on a new machine. */

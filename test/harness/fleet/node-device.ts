@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { previousCommand, previousPackages } from "../releases/index.ts";
 import type { Entrance } from "./caddy.ts";
-import { Device } from "./device.ts";
+import { RemoteApp } from "./remote-app.ts";
 
 const TODAY = join(import.meta.dirname, "../../../packages/sdk/app");
 
 /** A node in a process of its own. It does not listen, so it reaches other members only through the keeper. */
-export function nodeDevice({ authority }: Entrance, { isPrevious = false } = {}): Device {
+export function nodeDevice({ authority }: Entrance, { isPrevious = false } = {}): RemoteApp {
   const folder = mkdtempSync(join(tmpdir(), "lattice-device-"));
   const child = fork(join(import.meta.dirname, "node.program.ts"), [folder], {
     cwd: isPrevious ? previousPackages(["app", "runtime"]) : TODAY,
@@ -23,7 +23,7 @@ export function nodeDevice({ authority }: Entrance, { isPrevious = false } = {})
   );
   const waiting: ((result: string) => void)[] = [];
   child.on("message", ([id, result]: [number, string]) => waiting[id]!(result));
-  return new Device(isPrevious ? "previous node" : "node", {
+  return new RemoteApp(isPrevious ? "previous node" : "node", {
     folder,
     program: isPrevious ? previousCommand() : undefined,
     evaluate: (expression) =>

@@ -1,4 +1,4 @@
-/** Several processes on real engines. */
+/** Several processes on a real database. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { chunksOf } from "../../../packages/keeper-fleet/src/engines/objects.ts";

@@ -1,12 +1,13 @@
 /** Makes each `KeeperHost` of a test file a fleet whose PostgreSQL can fail over. Its bucket is in memory. */
 import { beforeAll } from "vitest";
-import { Postgres as Client, type Bucket } from "../../../packages/keeper-fleet/src/index.ts";
+import { Postgres as Client } from "../../../packages/keeper-fleet/src/index.ts";
 import { Postgres, sql } from "../engines/postgres.ts";
 import { Cable } from "../fleet/cable.ts";
 import { freePort } from "../free-port.ts";
 import { keeperMode } from "../nodes/keeper-host.ts";
 import { FleetSite } from "./fleet-site.ts";
 import type { SitePorts } from "./keeper-site.ts";
+import { mapBucket } from "./map-bucket.ts";
 
 export function useFailovers(): Failovers {
   const failovers = new Failovers();
@@ -40,7 +41,7 @@ export class Failovers {
     resources.adopt(keeperMode.newSite, (newSite) => void (keeperMode.newSite = newSite));
     keeperMode.newSite = (ports) => {
       this.#hold = ports.hold;
-      const site = new FleetSite(Promise.resolve({ database, bucket: memoryBucket() }), ports);
+      const site = new FleetSite(Promise.resolve({ database, bucket: mapBucket() }), ports);
       site.hasStandby = true;
       return site;
     };
@@ -104,16 +105,4 @@ export class Failovers {
   #step(work: () => Promise<void>): Promise<void> {
     return this.#hold(work());
   }
-}
-
-function memoryBucket(): Bucket {
-  const objects = new Map<string, Uint8Array>();
-  return {
-    name: "the bucket",
-    get: async (key) => objects.get(key)?.slice(),
-    put: async (key, bytes) => void objects.set(key, Uint8Array.from(bytes)),
-    delete: async (key) => void objects.delete(key),
-    list: async ({ prefix, after = "" }) =>
-      [...objects.keys()].filter((key) => key.startsWith(prefix) && key > after).toSorted(),
-  };
 }

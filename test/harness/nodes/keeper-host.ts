@@ -1,4 +1,4 @@
-/** Runs a keeper, with its keys and tokens. It has a real directory, or real engines after `useFleet`. */
+/** Runs a keeper, with its keys and tokens. Its teams are in memory or in a directory, or on real engines after `useFleet`. */
 import { makeToken, type Grant, type Keeper } from "../../../packages/keeper/src/index.ts";
 import {
   SEED_BYTES,
@@ -12,11 +12,18 @@ import { Wiretap } from "../../../packages/proof/sim/src/life/keeper/wiretap.ts"
 import type { Prng } from "../../../packages/proof/sim/src/prng.ts";
 import { DirectorySite } from "../keepers/directory-site.ts";
 import type { KeeperSite, SiteOptions, SitePorts } from "../keepers/keeper-site.ts";
+import { MemorySite, needsDirectory } from "../keepers/memory-site.ts";
 
 const TOKEN_LIFE_MS = 86_400_000;
 
+interface SiteChoice extends SitePorts {
+  /** Default: it has a directory. A fleet ignores this. */
+  readonly isInMemory?: boolean;
+}
+
 export const keeperMode = {
-  newSite: (ports: SitePorts): KeeperSite => new DirectorySite(ports),
+  newSite: (ports: SiteChoice): KeeperSite =>
+    ports.isInMemory === true ? new MemorySite() : new DirectorySite(ports),
 };
 
 /** False if `describeInFleet` has loaded this test file. It then leaves out the tests of a directory's backup, damage and full disk. */
@@ -24,7 +31,7 @@ export function hasDirectory({ url }: ImportMeta): boolean {
   return !url.endsWith("?fleet");
 }
 
-interface KeeperHostOptions extends SitePorts {
+interface KeeperHostOptions extends SiteChoice {
   readonly random: Prng;
   readonly clock: Clock;
   readonly connect: (key: PubKey) => Transport;
@@ -39,7 +46,6 @@ export class KeeperHost {
   readonly #wiretap: Wiretap;
   readonly #logged: string[] = [];
   readonly site: KeeperSite;
-  readonly directory: string;
 
   constructor(options: KeeperHostOptions) {
     const { random } = options;
@@ -47,12 +53,15 @@ export class KeeperHost {
     this.signer = signerFromSeed(random.fork("key").bytes(SEED_BYTES));
     this.#tokenKey = signerFromSeed(random.fork("token key").bytes(SEED_BYTES));
     this.#wiretap = new Wiretap(random.fork("wiretap"));
-    this.directory = options.directory;
     this.site = keeperMode.newSite(options);
   }
 
   get self(): PubKey {
     return this.signer.publicKey;
+  }
+
+  get directory(): string {
+    return this.site instanceof MemorySite ? needsDirectory() : this.#options.directory;
   }
 
   /** The previous keeper must be closed. */

@@ -44,6 +44,8 @@ interface Peer {
 export interface MeshOptions extends Settings {
   /** Gives each node a directory, for tests that damage or copy its files. */
   readonly hasRealDisks?: boolean;
+  /** The same for each keeper. It is also for tests that back it up, or look at what it has stored. */
+  readonly hasKeeperDirectories?: boolean;
 }
 
 export class Mesh implements AsyncDisposable {
@@ -152,7 +154,7 @@ export class Mesh implements AsyncDisposable {
   }
 
   #newDevice(name: string): Device {
-    const { hasRealDisks, ...settings } = this.#options;
+    const { hasRealDisks, hasKeeperDirectories: _, ...settings } = this.#options;
     const device = new Device({
       name,
       scheduler: this.#time,
@@ -169,8 +171,13 @@ export class Mesh implements AsyncDisposable {
   }
 
   #newKeeper(name: string): KeeperHost {
+    const directoryOf = (): string => this.directoryOf(name);
     return new KeeperHost({
-      directory: this.directoryOf(name),
+      isInMemory: this.#options.hasKeeperDirectories !== true,
+      // A mesh is slower once it has a directory, so only a keeper that uses one gets one.
+      get directory() {
+        return directoryOf();
+      },
       random: this.random.fork(name),
       clock: this.clock,
       hold: (work) => this.#time.hold(work),

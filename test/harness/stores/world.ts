@@ -7,7 +7,7 @@
  *   world.replica().ingest([admission, write]);     // the synchronous core
  *   await (await world.store()).ingest([admission]); // the driver around it
  *
- * A `Team` is a world with several writers, and `sessions.ts` joins their copies. A `Device` writes through the kernel's
+ * A `Team` is a world with several writers, and `sessions.ts` joins their copies. A `StoreHolder` writes through the kernel's
  * own calls instead, and has encryption, children and archives.
  */
 import { begin } from "../../../packages/kernel/src/driver/open-store.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { freePort, newKeeper, temporaryDirectory } from "../../harness/daemons/index.ts";
 import type { KeeperDaemon } from "../../harness/daemons/keeper-daemon.ts";
-import { BUCKET_KEYS, sql, type Postgres, type Seaweed } from "../../harness/engines/index.ts";
+import { BUCKET_KEYS, serveMemoryBucket, sql, type Postgres } from "../../harness/engines/index.ts";
 import { Cable } from "../../harness/fleet/cable.ts";
 import type { Build } from "../teams/kept-team.ts";
 
@@ -24,14 +24,15 @@ export class MixedKeeper {
   readonly #keys = { "keeper.key": randomBytes(32), "token.key": randomBytes(32) };
   readonly #byPeer = new Map<string | undefined, KeeperDaemon>();
 
-  static async create({ postgres, seaweed }: { postgres: Postgres; seaweed: Seaweed }): Promise<MixedKeeper> {
+  static async create(postgres: Postgres): Promise<MixedKeeper> {
     const port = await freePort();
     // No device knows the address until a process has started.
     const balancer = await Cable.open({ from: { host: HOST, port }, to: { host: HOST, port: 0 } });
     onTestFinished(() => balancer[Symbol.dispose]());
     const database = await postgres.createDatabase();
-    const bucket = await seaweed.createBucket();
-    return new MixedKeeper({ address: `${HOST}:${port}`, balancer, database, bucket });
+    const bucket = await serveMemoryBucket();
+    onTestFinished(() => bucket[Symbol.dispose]());
+    return new MixedKeeper({ address: `${HOST}:${port}`, balancer, database, bucket: bucket.url });
   }
 
   private constructor(parts: MixedKeeperParts) {
@@ -40,6 +41,10 @@ export class MixedKeeper {
 
   get address(): string {
     return this.#parts.address;
+  }
+
+  get database(): string {
+    return this.#parts.database;
   }
 
   /** The disk of the process has only the keys. */

@@ -24,13 +24,12 @@ export function nodeOf(build: Build): Promise<Daemon> {
 }
 
 /** One row is only in a checkpoint, and the other in the log after it. Returns the file with the recovery phrase. */
-export async function found(node: Daemon, build: Build, keeperToken: string): Promise<string> {
+export async function found(node: Daemon, keeperToken: string): Promise<string> {
   const phrase = join(temporaryDirectory(), "words.txt");
   await node.answer("account", "save", "--save-phrase", phrase);
-  await node.answer(build === "today" ? "account" : "person", "rename", "ann");
+  await node.answer("account", "rename", "ann");
   await node.answer("store", "create", "team", "--root", "--encrypt");
   await teamAt(node).answer(`keeper add ${keeperToken}`);
-  // The previous release does not list a new root by itself.
   await node.answer("account", "save");
   await teamAt(node).answer("store create tables --type rows --window 1h");
   await tablesAt(node).answer("insert issues --new id=a1 title=first rank=4");

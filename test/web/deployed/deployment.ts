@@ -8,11 +8,10 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { afterAll, beforeAll } from "vitest";
 import { signUp } from "../../../apps/create/template/server/sign-up.ts";
-import { buildStarter } from "../../../bench/visit/starter-site.ts";
+import { buildTemplate } from "../../../apps/create/test/build-template.ts";
 import { runCaddy, type Caddy } from "../../harness/caddy.ts";
 import { freePort } from "../../harness/free-port.ts";
-import { run, type Tab } from "../in-tab.ts";
-import { KeeperForPages } from "../keeper-for-pages.ts";
+import type { KeeperForPages } from "../keeper-for-pages.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const REPORTER = `addEventListener("securitypolicyviolation", ({ effectiveDirective, blockedURI, sourceFile }) =>
@@ -26,14 +25,9 @@ interface Answer {
 }
 
 /** Starts a keeper for all tests of the `describe`, which announces the address and trusts a proxy on the loopback. */
-export type KeeperBehindProxy = (
-  address: () => Promise<string>,
-) => Pick<KeeperForPages, "dataDirectory" | "port">;
+type KeeperBehindProxy = (address: () => Promise<string>) => Pick<KeeperForPages, "dataDirectory" | "port">;
 
-const inThisProcess: KeeperBehindProxy = (address) =>
-  new KeeperForPages(async () => ({ announce: [await address()], trustProxy: ["127.0.0.1"] }));
-
-/** For all tests of the `describe` that creates it. Each device has a port: browsers keep their data apart, and share passkeys. */
+/** For all tests of the `describe` that creates it. Each device has a port, so browsers keep their data apart. */
 export class Deployment<Device extends string> {
   /** Pages and their workers have reported these violations of the content security policy. */
   readonly violations: string[] = [];
@@ -46,14 +40,15 @@ export class Deployment<Device extends string> {
   #sites = "";
   #caddy: Caddy | undefined;
 
-  constructor(devices: readonly Device[], startKeeper: KeeperBehindProxy = inThisProcess) {
+  constructor(devices: readonly Device[], startKeeper: KeeperBehindProxy) {
     const keeper = startKeeper(async () => {
       this.#keeperHost = `127.0.0.1:${await freePort()}`;
       return `wss://${this.#keeperHost}/sync`;
     });
     beforeAll(async () => {
       this.#directory = mkdtempSync(join(tmpdir(), "lattice-deployed-"));
-      this.dist = await buildStarter(ROOT, this.#directory);
+      this.dist = join(this.#directory, "site");
+      await buildTemplate(this.dist);
       addReporter(this.dist);
       for (const device of devices) this.#hosts.set(device, `localhost:${await freePort()}`);
       this.#sites = ["apps/create/template/README.md", "docs/run/start-a-keeper.md"]
@@ -96,12 +91,6 @@ export class Deployment<Device extends string> {
     return { status: response.statusCode!, headers: response.headers, body: await buffer(response) };
   }
 
-  /** The tab leaves the app, and its browser deletes all that the site has stored. */
-  async clearSiteData(tab: Tab, device: Device): Promise<void> {
-    await tab.goto(this.url(device, "/api/blank"));
-    await run(tab, `await fetch("/api/clear", { method: "POST" })`);
-  }
-
   async #serveApi(keeperDirectory: string): Promise<number> {
     const answer = signUp({ keeperDirectory });
     const port = await freePort();
@@ -114,9 +103,8 @@ export class Deployment<Device extends string> {
 
   #answerTest({ url, headers }: IncomingMessage, response: ServerResponse): void {
     if (url === "/api/violation") this.violations.push(String(headers["violation"]));
-    else if (url === "/api/clear") response.setHeader("clear-site-data", '"storage"');
-    else if (url !== "/api/blank") response.statusCode = 404;
-    response.setHeader("content-type", "text/html").end("<!doctype html>");
+    else response.statusCode = 404;
+    response.end();
   }
 }
 

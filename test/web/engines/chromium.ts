@@ -7,13 +7,11 @@ import type { Engine } from "./engine.ts";
 export const chromium: Engine = {
   name: "Chromium",
   isInstalled: existsSync(CHROMIUM),
-  async start(home, { acceptInsecureCerts = false } = {}) {
-    const flags = acceptInsecureCerts ? ["--ignore-certificate-errors"] : [];
+  async start(home) {
     const context = await launchChromium(join(home, "profile"), {
       // Without a graphics card, each spinner takes much of a core.
       reducedMotion: "reduce",
       isLean: effort(true, false),
-      flags,
     });
     context.on("page", (page) =>
       page.on("download", (download) => void download.saveAs(join(home, download.suggestedFilename()))),

@@ -9,9 +9,8 @@ import type { Engine, RunningBrowser } from "./engine.ts";
 import { firefox } from "./firefox.ts";
 import { webkit } from "./webkit.ts";
 
-export const ENGINES = [chromium, firefox, webkit];
 /** Firefox and WebKit are slow, so most suites use them only in soak. */
-export const USUAL_ENGINES: readonly Engine[] = effort([chromium], ENGINES);
+const USUAL_ENGINES: readonly Engine[] = effort([chromium], [chromium, firefox, webkit]);
 
 interface SuiteBrowser {
   readonly engine: Engine;

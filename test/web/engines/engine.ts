@@ -9,12 +9,7 @@ export interface Engine {
   readonly name: string;
   readonly isInstalled: boolean;
   /** The browser keeps all its files in `home`, and saves downloads there. */
-  start(home: string, options?: StartOptions): Promise<RunningBrowser>;
-}
-
-interface StartOptions {
-  /** For a server that signs its own certificate. */
-  readonly acceptInsecureCerts?: boolean;
+  start(home: string): Promise<RunningBrowser>;
 }
 
 export interface RunningBrowser {

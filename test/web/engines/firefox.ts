@@ -13,7 +13,7 @@ type Send = <Result>(method: string, params: object) => Promise<Result>;
 export const firefox: Engine = {
   name: "Firefox",
   isInstalled: existsSync(FIREFOX),
-  async start(home, { acceptInsecureCerts = false } = {}) {
+  async start(home) {
     const flags = ["--headless", "--no-remote", "--remote-debugging-port=0", "--profile", newProfile(home)];
     const child = spawn(FIREFOX, flags, {
       env: { ...process.env, HOME: home },
@@ -21,7 +21,7 @@ export const firefox: Engine = {
       detached: true,
     });
     const send = await connect(await awaitLine(child.stderr, /listening on (ws:\S+)/));
-    await send("session.new", { capabilities: { alwaysMatch: { acceptInsecureCerts } } });
+    await send("session.new", { capabilities: {} });
     return { newTab: () => newTab(send), close: () => endGroup(child) };
   },
 };

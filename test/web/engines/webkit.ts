@@ -14,7 +14,7 @@ type Send = <Result>(method: string, path: string, body?: object) => Promise<Res
 export const webkit: Engine = {
   name: "WebKit",
   isInstalled: existsSync(DRIVER) && existsSync(XVFB),
-  async start(home, { acceptInsecureCerts = false } = {}) {
+  async start(home) {
     const screen = spawn(XVFB, ["-displayfd", "1", "-nolisten", "tcp"], {
       stdio: ["ignore", "pipe", "ignore"],
     });
@@ -28,7 +28,7 @@ export const webkit: Engine = {
     });
     const server = sender(`http://127.0.0.1:${port}`);
     await until(() => server("GET", "/status"));
-    const capabilities = { alwaysMatch: { acceptInsecureCerts, timeouts: { script: DEADLINE_MS } } };
+    const capabilities = { alwaysMatch: { timeouts: { script: DEADLINE_MS } } };
     const { sessionId } = await server<{ sessionId: string }>("POST", "/session", { capabilities });
     const send = sender(`http://127.0.0.1:${port}/session/${sessionId}`);
     const first = await send<string>("GET", "/window");

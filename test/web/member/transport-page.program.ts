@@ -1,4 +1,4 @@
-/** Runs in the page of transports.test.ts. */
+/** Runs in the page of transports.ci.test.ts. */
 import {
   openBrowserTransport,
   type BrowserCarrier,

@@ -2,10 +2,9 @@
 import type { BrowserContextOptions, Locator, Page } from "playwright-core";
 import { expect } from "vitest";
 import type { Daemon } from "../../harness/daemons/index.ts";
-import { isSoak } from "../../harness/effort.ts";
 import { until } from "../../harness/until.ts";
-import { COLOR_RULES, expectAccessible } from "../accessibility.ts";
-import { Browser, describeInBrowser, pictures, type WatchedPage } from "../browser.ts";
+import { expectAccessibleInThemes } from "../accessibility.ts";
+import { Browser, describeInBrowser, isThorough, type WatchedPage } from "../browser.ts";
 
 /** What the tests use of an element. They compile without the browser's types. */
 interface PageElement {
@@ -27,9 +26,6 @@ interface Sighting {
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 /** A control that takes more presses of Tab counts as unreachable. */
 const TAB_COUNT_MAX = 150;
-
-/** Adds what takes most of the time: the second screen, the dark colors and the whole way of the focus. */
-const isThorough = isSoak || pictures !== undefined;
 
 interface ScreenOptions extends BrowserContextOptions {
   /** Usually the suite runs on one screen only. This chooses the phone. */
@@ -138,13 +134,9 @@ export class Screen {
   async check(picture?: string): Promise<void> {
     await until(async () => expect(await this.page.evaluate(LAYOUT_PROBLEMS)).toEqual([]));
     const name = this.isPhone ? `${picture}-phone` : picture;
-    for (const colorScheme of isThorough || this.isPhone
-      ? (["dark", "light"] as const)
-      : (["light"] as const)) {
-      await this.page.emulateMedia({ colorScheme });
-      await expectAccessible(this, colorScheme === "dark" ? COLOR_RULES : undefined);
-      if (picture !== undefined) await this.watched.picture(colorScheme === "dark" ? `${name}-dark` : name!);
-    }
+    await expectAccessibleInThemes(this, this.isPhone && !isThorough ? "dark" : "light", async (theme) => {
+      if (picture !== undefined) await this.watched.picture(theme === "dark" ? `${name}-dark` : name!);
+    });
     expect(this.watched.complaints).toEqual([]);
   }
 }

@@ -37,14 +37,6 @@ export class Person {
     return this.with("button, .panes a.button", "found.click()", text);
   }
 
-  /** Clicks a button that asks a question, and returns that question. */
-  async answer(selector: string, text: string, isYes: boolean): Promise<string> {
-    const code = `window.asked = ""; confirm = (question) => ((asked = question), ${isYes}); found.click()`;
-    await this.with(selector, code, text);
-    await until(async () => expect(await run(this.tab, "return asked")).not.toBe(""));
-    return await run(this.tab, "return asked");
-  }
-
   async follow(...links: string[]): Promise<void> {
     for (const text of links) await this.with("a", "found.click()", text);
   }

@@ -12,6 +12,8 @@ export const RUNS_DEFAULT = 60;
 export const RARE_RUNS_FACTOR = 10;
 /** Operations in a random DAG. Bugs in ordering usually show with three or four, and more take longer. */
 export const DAG_COUNT_MAX = 12;
+/** The writes in each history that a version records. Short ones explain a failure, and long ones reach a type's limits. */
+export const RECORDED_COUNTS = [2, 4, 4, 8, 8, 16, 32, 128] as const;
 /** From how many authors a node fetches before it is written. With fewer, more nodes are concurrent. */
 export const PULLS_MAX = 2;
 /** DAGs up to this size are delivered in every causal order, at most 120. */

@@ -4,6 +4,7 @@ import { fullDisk } from "./disks.ts";
 import type { Fault } from "./fault.ts";
 import { flipLog, flipRunningState, flipSnapshot, flipState } from "./flipped-bits.ts";
 import { huge, hugeAlone } from "./huge-requests.ts";
+import { unmount, wipe } from "./lost-directories.ts";
 import { kill, killAll, pause, stop } from "./processes.ts";
 import { slowDisk, slowProcessor, stalledDisk } from "./sickness.ts";
 
@@ -21,6 +22,8 @@ export const allFaults: readonly Fault[] = [
   clientsAway,
   reset,
   fullDisk,
+  unmount,
+  wipe,
   flipLog,
   flipState,
   flipRunningState,

@@ -12,6 +12,7 @@ export interface Stage {
   readonly storeCount: number;
 }
 
+/** A *scene* is a script that a plan plays among its random actions. It says which machines it needs. */
 export interface Scene {
   /** The least number of honest machines. */
   readonly honestCount: number;

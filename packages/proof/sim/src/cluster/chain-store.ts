@@ -59,7 +59,7 @@ export const chainStore: StoreType = defineStore({
     count: () => ({}),
     retention: () => ({}),
   },
-  streams: { async *follow() {} },
+  streams: { async *follow() {}, async *changes() {} },
 });
 
 const TYPES = new Map([[chainStore.type, chainStore]]);

@@ -52,6 +52,7 @@ export class ServerStore {
         atLeader: (store, method, message) => commandAtLeader(this.#leaderCalls, { store, method, message }),
         isLeader: () => this.#leader === node.id,
         requireSchema: () => {},
+        commonSchema: ({ schema }) => schema,
       },
     ));
   }

@@ -23,6 +23,7 @@ import { about, allOf, storeOn } from "./step.ts";
 /** The keys of a row that begin with this are elements of its set, and the others are fields. */
 export const ELEMENT = "e";
 
+/** A *cell* is the place of one value: a key of a map, or a field of a row. */
 export type Cell = Pick<Item, "store" | "key" | "row">;
 export type Write = Pick<Item, "id" | "seq" | "file">;
 

@@ -1,5 +1,9 @@
-/** A cell of the table: an operation, and the situation in which a person tries it. All values have different names. */
+/**
+ * The world `table` tries each operation in each situation. Think of a table with a row for each operation, and a column for each
+ * situation: a *cell* is one test case of it, such as "a writer signs out on their only device while the keeper is down".
+ */
 
+/** All values have different names, so a list of them names a cell. */
 export const SITUATIONS = {
   /** `renewed` is a writer who has lost their phrase and made a new one. `renewedOwner` has also founded the team. */
   person: ["owner", "writer", "reader", "removed", "left", "readmitted", "renewed", "renewedOwner"],
@@ -16,6 +20,7 @@ export const SITUATIONS = {
 
 export type Situation = { readonly [Name in keyof typeof SITUATIONS]: (typeof SITUATIONS)[Name][number] };
 
+/** One test case: an operation, and the situation in which a person tries it. */
 export interface Cell extends Situation {
   readonly operation: string;
   /** The person passes no option, gives up at a refusal, and ignores every warning. */

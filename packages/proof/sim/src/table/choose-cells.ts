@@ -92,7 +92,13 @@ const VARIANTS: ReadonlySet<string> = new Set(["renewedOwner", "boundPasskey", "
 /** Six values make this many pairs. */
 const PAIRS_OF_CELL = 15;
 
-export function allCells(): Cell[] {
+let possibleCells: readonly Cell[] | undefined;
+
+export function allCells(): readonly Cell[] {
+  return (possibleCells ??= listCells());
+}
+
+function listCells(): Cell[] {
   let cells: object[] = [false, true].flatMap((isHeedless) =>
     Object.keys(OPERATIONS).map((operation) => ({ operation, isHeedless })),
   );

@@ -1,4 +1,4 @@
-/** The town of one cell: one team of two people, and the steps that they take again and again. */
+/** The state of a running test case, and the steps that its two people take again and again. */
 import type { Problem } from "@lattice/app";
 import { pursue, type Goal } from "../year/advice.ts";
 import type { CircleRef } from "../year/edges/circle-edge.ts";
@@ -10,9 +10,13 @@ import type { PasswordManager } from "./password-manager.ts";
 /** Long enough for devices to sync through a keeper. */
 const SYNC_MS = 3_000;
 
+/** A *scene* is one test case while it runs. `arrange` builds it from a cell, the operation acts in it, and the checks read it. */
 export interface Scene {
+  /** The test case: which operation, in which situation. */
   readonly cell: Cell;
+  /** The simulated people, devices, keepers and network. */
   readonly town: Town;
+  /** The members and rows that the one team must have. */
   readonly club: Club;
   /** The person whom the cell is about. */
   readonly person: Human;

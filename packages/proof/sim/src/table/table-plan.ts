@@ -12,7 +12,6 @@ export interface TablePlan {
 }
 
 let covering: readonly Cell[] | undefined;
-let all: readonly Cell[] | undefined;
 const shuffledByValues = new Map<string, readonly Cell[]>();
 
 /** With `values`, the seeds go through the cells that have them. */
@@ -24,7 +23,7 @@ export function makeTablePlan(seed: string, values?: string): TablePlan {
 
 function cellOf(seed: bigint): Cell {
   covering ??= coveringCells();
-  return covering[Number(seed) - 1] ?? new Prng(seed).pick((all ??= allCells()));
+  return covering[Number(seed) - 1] ?? new Prng(seed).pick(allCells());
 }
 
 function cellAmong(values: string, seed: bigint): Cell {

@@ -34,6 +34,10 @@ export interface Device {
   outranksPaper: boolean;
 }
 
+/**
+ * A *club* is the model of one team: the members and rows that the team must have, after all events so far. The checks compare
+ * the real team on each device with it. It has a name of its own, because `Team` is the real one in an app.
+ */
 export interface Club {
   readonly id: string;
   readonly name: string;

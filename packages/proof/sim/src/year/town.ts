@@ -1,4 +1,3 @@
-/** The people of a year, with their devices, two keepers, the network and the time. */
 import { equalBytes, idText, toHex } from "@lattice/model";
 import { DAY_MS, HOUR_MS } from "@lattice/model/internal/time-units";
 import { headingOf, type Breach } from "../laws/breach.ts";
@@ -33,12 +32,17 @@ interface TownOptions extends Pick<AppOptions, "watchAccount"> {
   readonly isHeedless?: boolean;
 }
 
+/**
+ * A *town* is all that one run of `year` or `table` simulates: the people, their devices and teams, two keepers, the network
+ * and the time. Events act through it, as people would: they open a device, use it, and close it again.
+ */
 export class Town {
   /** Has the network, the time and the trace. */
   readonly world: Team;
   readonly keepers: readonly [SimKeeper, SimKeeper];
   /** Without those who are gone for good. */
   humans: Human[] = [];
+  /** The teams that are in use, as the model expects them. */
   clubs: Club[] = [];
   /** Those that everybody has given up. */
   readonly ended: Club[] = [];

@@ -133,7 +133,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     world: "year",
     about: "a row that arrives after a newer one of another device is not new",
-    file: "packages/types/rows/src/news/clocks.ts",
+    file: "packages/store/src/feed/clocks.ts",
     find: "clock <= (clocks.get(device) ?? -1n)",
     replace:
       "[...clocks.values()].some((each) => clock <= each && each < 2n ** 63n) || clock <= (clocks.get(device) ?? -1n)",
@@ -204,9 +204,9 @@ export const MUTANTS: readonly Mutant[] = [
   {
     world: "churn",
     about: "a child store that the revoker did not hold never gets the cut",
-    file: "packages/node/src/features/membership/members/child-cuts.ts",
-    find: "if (isInTransit) return;",
-    replace: "if (!isInTransit || !isDue) return;",
+    file: "packages/node/src/features/membership/members/rules/child-cut.ts",
+    find: 'return isInTransit ? "none" : "write";',
+    replace: 'return "none";',
   },
   {
     world: "rows",
@@ -247,14 +247,14 @@ export const MUTANTS: readonly Mutant[] = [
   {
     world: "rows",
     about: "an early page of a feed has the next cursor",
-    file: "packages/types/rows/src/news/feed-step.ts",
-    find: "resume: earlyCursor",
-    replace: "resume: encodeFeedCursor(table, this.cursor)",
+    file: "packages/store/src/feed/feed.ts",
+    find: "page.more ? earlyCursorOf(span) : step.cursor",
+    replace: "step.cursor",
   },
   {
     world: "rows",
     about: "a feed goes on although its node lacks a write of the cursor",
-    file: "packages/types/rows/src/news/changes.ts",
+    file: "packages/store/src/feed/feed.ts",
     find: "lacksWrite || ",
     replace: "",
   },

@@ -19,8 +19,10 @@ import {
 import { checkCommands, checkDefinition, checkQueries } from "./method-checks.ts";
 import { isPrunable } from "./memory-snapshot.ts";
 import { methodsOf } from "./method-call.ts";
+import { checkHistory } from "./history/history-check.ts";
 import { checkIds } from "./id-checks.ts";
 import { checkIndexes } from "./index-checks.ts";
+import { encodeInAnyVersion } from "./op-versions.ts";
 import { checkConvergence, checkRebuild, checkRevocation, checkSnapshot } from "./order-checks.ts";
 import { checkCheckpoints, checkObsoleteRows } from "./pruning-checks.ts";
 import { checkRoles, checkUndo } from "./role-checks.ts";
@@ -36,11 +38,9 @@ export function describeStore<Client>(type: StoreType<Client>, options: StoreSui
  * The operations of a JSON type are given as plain objects, and are also the requests of its command. So are the
  * arguments of its queries.
  */
-function encoded<Client>(
-  { json, methods }: JsonStoreType,
-  options: StoreSuiteOptions<Client>,
-): StoreSuiteOptions<Client> {
-  const ops = encodedWith(json.encode, options.ops);
+function encoded<Client>(type: JsonStoreType, options: StoreSuiteOptions<Client>): StoreSuiteOptions<Client> {
+  const { json, methods } = type;
+  const ops = encodedWith((op) => encodeInAnyVersion(type, op), options.ops);
   const requests = Object.entries(options.requests ?? {}).map(([name, given]) => {
     const isQuery = name !== "read" && methods.get(name)?.kind === "query";
     return [name, isQuery ? encodedWith((args) => json.encodeArgs(name, args), given) : given] as const;
@@ -75,6 +75,7 @@ export function storeChecks(under: StoreUnderTest): Checks<StoreUnderTest> {
     "reaches the same state without a revoked author": checkRevocation,
     "reaches the same state in every causal order with mixed roles and cut operations": checkRoles,
     "replaces the ids in its payloads when they change": checkIds,
+    ...(under.history !== undefined && { "gives its recorded histories the same results": checkHistory }),
     ...(under.type.undo !== undefined && {
       "undoes operations as if they had never been applied": checkUndo,
     }),

@@ -53,11 +53,13 @@ function nodesInWords<Client>(type: StoreType<Client>, nodes: readonly OpNode<Cl
     // The caller reports that failure.
     return ["  (the failure occurs while the operations are created)"];
   }
+  const hasVersions = ops.some(({ op }) => op.schema !== type.schema);
   return nodes.map(({ index, author, timeMs, parents }) => {
-    const { payload } = ops[index]!.op;
+    const { payload, schema } = ops[index]!.op;
     const knows = parents.length === 0 ? "nothing" : parents.map((parent) => `#${parent}`).join(" and ");
     const what = payload === undefined ? `invalid payload ${inWords(ops[index]!.bytes)}` : inWords(payload);
-    return `  #${index} by ${author} at ${timeMs} ms, after ${knows}: ${what}`;
+    const version = hasVersions ? ` in version ${schema}` : "";
+    return `  #${index} by ${author}${version} at ${timeMs} ms, after ${knows}: ${what}`;
   });
 }
 

@@ -32,6 +32,11 @@ export function composeOp(type: StoreType, fields: OpFields): MemoryOp {
   return { op: { id, hash, author, seq, timestamp, payload: decodePayload(type, bytes) }, bytes, parents };
 }
 
+/** Its id stays the same, so that a recorded history keeps its ids. */
+export function withSchema(entry: MemoryOp, schema: number): MemoryOp {
+  return { ...entry, op: { ...entry.op, schema } };
+}
+
 /**
  * Decodes the operation again, so that the caller may keep or change it. Returns undefined if the payload is
  * invalid.

@@ -42,7 +42,7 @@ import {
 import { authorNamed } from "../fakes/named-keys.ts";
 import { CHANGES_PENDING_MAX, CLOCK_START, PAYLOAD_BYTES_MAX } from "../limits.ts";
 import { assertEvents } from "./assert-events.ts";
-import { composeOp, readOp, type MemoryOp, type OpRole } from "./memory-op.ts";
+import { composeOp, readOp, withSchema, type MemoryOp, type OpRole } from "./memory-op.ts";
 import { MemoryPresence } from "./memory-presence.ts";
 import { loadSnapshot, NO_SNAPSHOT, takeSnapshot } from "./memory-snapshot.ts";
 import { MemoryState } from "./memory-state.ts";
@@ -56,7 +56,7 @@ export interface ReplicaOptions {
   readonly role?: AuthorRole;
   /** The name of its person's first device. Default: `author`. */
   readonly person?: string;
-  /** That of its store, for a type with `layoutOf`. Default: that of a new store. */
+  /** The version of its store, in which it writes. Default: that of a new store. */
   readonly schema?: number;
   /** Whether its store has a window, which `prune` needs. */
   readonly hasWindow?: boolean;
@@ -139,11 +139,14 @@ export class MemoryReplica<Client = unknown> {
   /** Creates an operation that this replica would write now, without applying it. */
   compose(payload: object, author: PubKey = this.author): MemoryOp {
     const { payload: message } = this.type;
-    const bytes = message.toBinary(message.create(payload));
+    const complete = message.create(payload) as object;
+    const bytes = message.toBinary(complete);
+    const schema =
+      this.type.schemaOf?.(complete, this.#options.schema ?? this.type.schema) ?? this.type.schema;
     const seq = (this.#seqByAuthor.get(bytesKey(author)) ?? 0) + 1;
     const timestamp = (this.#clock + 1n) as Hlc;
     const parents = [...this.#heads.values()].sort(compareBytes);
-    const composed = composeOp(this.type, { author, seq, timestamp, parents, bytes });
+    const composed = withSchema(composeOp(this.type, { author, seq, timestamp, parents, bytes }), schema);
     const { role, person } = this.#options;
     return { ...composed, ...(role && { role }), ...(person && { person: authorNamed(person) }) };
   }
@@ -251,6 +254,7 @@ export class MemoryReplica<Client = unknown> {
       read: { table: (name) => this.state.reader.table(name) },
       op: (id) => this.op(id),
       cutOp: (id) => this.#cutOp(id),
+      appliedWrites: () => this.#appliedWrites(),
       hasWindow: this.#options.hasWindow === true,
       cached: (cache) => this.#caches.get(cache),
       presence: this.presence,
@@ -263,6 +267,7 @@ export class MemoryReplica<Client = unknown> {
       author: this.author,
       role: this.#options.role ?? "writer",
       person: authorNamed(this.#options.person ?? this.#options.author),
+      schema: this.#options.schema,
       submit: (payload) => this.#submitted(payload),
     };
   }
@@ -273,7 +278,6 @@ export class MemoryReplica<Client = unknown> {
       position: () => this.position(),
       opsSince: (position) => this.opsSince(position),
       changes: (signal) => this.#subscribe(signal),
-      appliedWrites: () => this.#appliedWrites(),
     };
   }
 

@@ -6,8 +6,9 @@ import * as fc from "fast-check";
 import { causalDag, type DagNode } from "../dag/causal-dag.ts";
 import { authorNamed } from "../fakes/named-keys.ts";
 import { anyMessage, type Known } from "../message/any-message.ts";
-import { composeOp, type MemoryOp } from "./memory-op.ts";
+import { composeOp, withSchema, type MemoryOp } from "./memory-op.ts";
 import { MemoryReplica } from "./memory-replica.ts";
+import { versionOfOp } from "./op-versions.ts";
 import type { StoreUnderTest, Writing } from "./store-under-test.ts";
 
 export interface Place<Client> {
@@ -63,15 +64,14 @@ export function writeOps<Client>(
       return made;
     };
     const parents = node.parents.map((index) => ops[index]!.op.id);
-    ops.push(
-      composeOp(type, {
-        author: authorNamed(node.author),
-        seq: node.seq,
-        timestamp: hlcFromMs(node.timeMs),
-        parents,
-        bytes: node.value({ replica, world: ops }),
-      }),
-    );
+    const composed = composeOp(type, {
+      author: authorNamed(node.author),
+      seq: node.seq,
+      timestamp: hlcFromMs(node.timeMs),
+      parents,
+      bytes: node.value({ replica, world: ops }),
+    });
+    ops.push(withSchema(composed, versionOfOp(type, node, composed.op.payload)));
   }
   return ops;
 }

@@ -29,6 +29,11 @@ export interface StoreSuiteOptions<Client> {
     /** Returns what must be equal with and without the obsolete rows. Default: the answers of all queries. */
     readonly contentOf?: (replica: MemoryReplica<Client>) => unknown;
   };
+  /**
+   * A file beside the test, such as `seats.history.json`. The first run of each version records writes and their results in
+   * it, and later runs fail if the code gives them another result. Commit it: in CI, a missing record fails.
+   */
+  readonly history?: string;
   /** Random cases per check. Default: 60. */
   readonly runs?: number;
   /** Repeats the random cases of a failure, which prints this number. */

@@ -49,6 +49,30 @@ it.each<[string, Partial<typeof definition>, string]>([
   expect(replica.log).toEqual([]);
 });
 
+it.each<[string, object, object, string | undefined]>([
+  ["an unknown field", { tag: "a", color: "red" }, { tag: "a" }, "color"],
+  ["one in a list", { tag: "a", of: [{ at: 1, by: 2 }] }, { tag: "a", of: [{ at: 1 }] }, "of.0.by"],
+  ["an unknown field that is null", { tag: "a", color: null }, { tag: "a" }, undefined],
+])("does not drop data of an operation: %s", async (_name, given, kept, field) => {
+  const op = { "~standard": { validate: () => ({ value: kept as Op }) } };
+  const replica = new MemoryReplica(defineJsonStore({ ...definition, op }), { author: "ann" });
+  const written = replica.methods.submit({ op: JSON.stringify(given) });
+  if (field === undefined) await written;
+  else await expect(written).rejects.toThrow(`version 1 has no field "${field}"`);
+  expect(replica.log).toHaveLength(field === undefined ? 1 : 0);
+});
+
+it("accepts a field that the schema renames", async () => {
+  const renamed = (value: unknown) => {
+    const { label, tag = label } = value as { label?: string; tag?: string };
+    return validate({ tag });
+  };
+  const op = { "~standard": { validate: renamed } };
+  const replica = new MemoryReplica(defineJsonStore({ ...definition, op }), { author: "ann" });
+  await replica.methods.submit({ op: '{"label":"a"}' });
+  expect(await replica.methods.read({})).toMatchObject({ value: '["a"]' });
+});
+
 it("keeps the validator's words out of the state", () => {
   const replica = new MemoryReplica(tags, { author: "ann" });
   replica.submit({ op: "{}" });

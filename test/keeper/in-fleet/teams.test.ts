@@ -1,4 +1,0 @@
-import { describeInFleet } from "../../harness/keepers/use-fleet.ts";
-
-// The exceptions are about the files of a directory.
-describeInFleet("packages/keeper/test/*.test.ts", { except: "**/{backups,damage,format}.test.ts" });
