@@ -159,6 +159,14 @@ describeInBrowser("push", () => {
     await untilShown([{ title: "Ann Baker", body: "Sing" }]);
   });
 
+  it("stays on if it is enabled while it is being disabled", async () => {
+    const isOff = `team.push.status.getSnapshot().value.state === "off"`;
+    const off = `new Promise((resolve) => team.push.status.subscribe(() => ${isOff} && resolve()))`;
+    await run(page, `await Promise.all([team.push.disable(), ${off}.then(() => ${ENABLE})])`);
+    await choir.notify(["Ben"], { title: "Again" });
+    await untilShown([{ body: "Again" }]);
+  });
+
   it("unsubscribes with the last team, and shows a revoked permission", async () => {
     await run(page, "await team.push.disable()");
     expect([browser.endpoint, await run(page, "return team.push.status.ready()")]).toEqual([

@@ -21,7 +21,7 @@ import { Listeners } from "@lattice/store/live";
 import { PUSH_CHECK_MS } from "./limits.ts";
 import { browserSubscriber } from "./browser-subscription.ts";
 import { sendersOf, WatchedTeam } from "./watched-team.ts";
-import { dropSubscription, PushSync, type Failures } from "./push-sync.ts";
+import { dropSubscription, PushSync, type Failures, type PushTeam } from "./push-sync.ts";
 
 export interface PushPlace {
   readonly device: Device;
@@ -104,6 +104,13 @@ export class DevicePush {
     if (failures.has(id)) throw failures.get(id);
   }
 
+  /** Resolves when the team's keepers have forgotten this device, as far as they are reachable. */
+  async disable(id: string, store: PushTeam): Promise<void> {
+    await this.forget(id);
+    await this.renew();
+    await this.#inTurn(() => this.#sync.endAtKeepers(id, store));
+  }
+
   /**
    * Forgets a team. Its keeper may be unreachable or dishonest, so the subscription ends, and the next round gives the
    * other teams a new one.
@@ -151,13 +158,18 @@ export class DevicePush {
 
   #round(): Promise<Failures> {
     const { signal } = this.#closing;
-    return (this.#waiting ??= navigator.locks.request(`lattice:push:${this.#place.scope}`, async () => {
+    return (this.#waiting ??= this.#inTurn(async () => {
       this.#waiting = undefined;
       signal.throwIfAborted();
       // A crash can undo the mark, and a page can end between saving the record and its owner.
       await withPushLock(() => this.#noteOwner());
       return await this.#sync.run();
     }));
+  }
+
+  /** Only one piece of work talks to keepers at a time, among all tabs. */
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return navigator.locks.request(`lattice:push:${this.#place.scope}`, work);
   }
 
   /** Names this database as the owner, if it has a record. The caller must hold `withPushLock`. */

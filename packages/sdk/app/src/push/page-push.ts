@@ -76,10 +76,7 @@ export class PagePush {
     closed.throwIfAborted();
     const service = await this.#starting;
     if (typeof service === "string") return;
-    await service.forget(store.id);
-    await service.renew();
-    // The subscription has ended, so a keeper that misses this learns it from the push service.
-    if ((await store.keepers()).some(({ isOnline }) => isOnline)) await store.operations.setPush();
+    await service.disable(store.id, store);
   }
 
   /** Keeps the status current from now on, until the team closes. */

@@ -93,6 +93,18 @@ export class PushSync {
     return failures;
   }
 
+  /**
+   * Asks the keepers of a disabled team to forget this device, unless the team has been enabled again.
+   * It must not run beside a round, or it could end the subscription that the round has just given.
+   */
+  async endAtKeepers(id: string, store: PushTeam): Promise<void> {
+    const saved = await this.#options.saved.read();
+    if (saved?.record.teams[id] !== undefined) return;
+    // The subscription has ended, so a keeper that misses this learns it from the push service.
+    const keepers = await store.keepers();
+    if (keepers.some(({ isOnline }) => isOnline)) await store.operations.setPush();
+  }
+
   /** Returns whether it has dropped the subscription, because a team needs a new one. */
   async #round(failures: Failures): Promise<boolean> {
     const { saved, subscriber } = this.#options;

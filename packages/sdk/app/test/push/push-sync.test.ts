@@ -1,6 +1,6 @@
 /** The rounds that keep a subscription at the keepers, with plain objects in place of the browser and the node. */
 import type { PushRecord } from "@lattice/browser/internal/push";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { PUSH_MOVE_MS } from "../../src/push/limits.ts";
 import {
   dropSubscription,
@@ -107,6 +107,17 @@ it("gives one subscription to one keeper of each team, and again only at a visit
   sync.askAgain();
   await run();
   expect([a.got.length, spare.got.length, b.got.length]).toEqual([3, 0, 2]);
+});
+
+it("ends a subscription at the keepers only while its team is still disabled", async () => {
+  const { record, sync } = scene({ club: [keeperOf("a")] });
+  const setPush = vi.fn<PushTeam["operations"]["setPush"]>();
+  const store = { keepers: async () => [{ key: "a", isOnline: true }], operations: { setPush } };
+  await sync.endAtKeepers("club", store);
+  expect(setPush.mock.calls).toEqual([]);
+  delete record.teams["club"];
+  await sync.endAtKeepers("club", store);
+  expect(setPush.mock.calls).toEqual([[]]);
 });
 
 it("subscribes only when it is allowed and a keeper offers push", async () => {
