@@ -23,6 +23,8 @@ export class RunCopies {
   readonly #directory: Promise<FileSystemDirectoryHandle | undefined>;
   /** The runs in use. */
   readonly #handles = new Map<number, SyncHandle | undefined>();
+  /** Chromium never answers a request for access if it has collected the file's object meanwhile. */
+  readonly #opening = new Set<WorkerFile>();
   #removing: Promise<unknown>;
 
   /** Removes all copies except those of these runs. */
@@ -82,11 +84,20 @@ export class RunCopies {
       const file = (await (await this.#directory)?.getFileHandle(String(id), options)) as
         | WorkerFile
         | undefined;
-      // With this mode, a frozen tab does not lock the next leader out. Only Chromium has it.
-      const handle = await file?.createSyncAccessHandle({ mode: "readwrite-unsafe" });
+      const handle = file && (await this.#access(file));
       if (this.#handles.has(id)) this.#handles.set(id, handle);
       else handle?.close();
     });
+  }
+
+  async #access(file: WorkerFile): Promise<SyncHandle> {
+    this.#opening.add(file);
+    try {
+      // With this mode, a frozen tab does not lock the next leader out. Only Chromium has it.
+      return await file.createSyncAccessHandle({ mode: "readwrite-unsafe" });
+    } finally {
+      this.#opening.delete(file);
+    }
   }
 
   #close(id: number): void {
