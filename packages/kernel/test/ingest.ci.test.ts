@@ -466,6 +466,15 @@ describe("a tip-signed batch", () => {
     expect(made.ingest([cited, links[0], tip]).report.witnessed).toHaveLength(3);
   });
 
+  it("is not witnessed if a relay has spoiled that signature, because no peer would take it from this node", () => {
+    const made = replica();
+    const cited = world.forge(bob, first);
+    const tip = world.forge(alice, links[0].intention, { condition: [cited.intention.id] });
+    const { report } = made.ingest([cited, { ...links[0], signature: noSignature }, tip]);
+    expect(report.witnessed.map(({ id }) => id)).toEqual([cited.intention.id]);
+    expect(made.ingest([links[0]]).report.witnessed).toHaveLength(2);
+  });
+
   it("is witnessed even if it admits an author whose writes it also cites", () => {
     const newcomer = signerNamed("newcomer");
     const made = world.replica();

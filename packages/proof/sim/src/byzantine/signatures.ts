@@ -1,5 +1,5 @@
 /** Attacks: forged signatures and non-canonical encodings. */
-import { fromHex, SIGNATURE_BYTES, signIntention, type PubKey, type Signer } from "@lattice/model";
+import { bytesKey, fromHex, SIGNATURE_BYTES, signIntention, type PubKey, type Signer } from "@lattice/model";
 import { Role } from "@lattice/systemstore";
 import type { Forgery } from "./forger.ts";
 import type { Attacks, Liar } from "./liar.ts";
@@ -20,6 +20,8 @@ const SMALL_ORDER = [
   "eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
   "0100000000000000000000000000000000000000000000000000000000000080",
 ].map((hex) => fromHex(hex)!);
+
+const RELAYED_COUNT = 20;
 
 export const SIGNATURES: Attacks = {
   "an honest author's name under what it has not written": async (liar) => {
@@ -61,6 +63,7 @@ export const SIGNATURES: Attacks = {
     const other = new Uint8Array(good.signature!);
     other[31]! ^= 0x80;
     await sendSigned(liar, good, other);
+    await relaySpoiled(liar);
   },
 
   "keys of small order": async (liar) => {
@@ -87,6 +90,24 @@ export const SIGNATURES: Attacks = {
     for (let session = 0; session < 3; session++) await liar.send(wrong, liar.victim, 200);
   },
 };
+
+/**
+ * Passes on the latest real writes, with a spoiled signature under all but each author's last one. A victim that took
+ * them on the strength of that one could not prove them to its peers.
+ */
+async function relaySpoiled(liar: Liar): Promise<void> {
+  for (const victim of liar.victims) {
+    const { log } = liar.store;
+    const records = [...log.records({ from: Math.max(2, log.head.wseq - RELAYED_COUNT) })];
+    const lastByAuthor = new Map(records.map(({ intention }) => [bytesKey(intention.author), intention]));
+    const spoiled = records.map(({ intention, signature }) => {
+      const isLast = lastByAuthor.get(bytesKey(intention.author)) === intention;
+      const given = isLast || signature === undefined ? signature : liar.random.bytes(SIGNATURE_BYTES);
+      return { intention, body: intention.body, signature: given };
+    });
+    await liar.send(spoiled, victim, 100);
+  }
+}
 
 /** An honest author's public key, without the private key. */
 function nameOf(liar: Liar): Signer {
