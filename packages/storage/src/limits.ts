@@ -8,8 +8,13 @@ export const VALUE_BYTES_MAX = 2 << 20;
 /** Written rows stay in memory up to this size before a merge, which then takes about 10 ms. */
 export const OVERLAY_BYTES_MAX = 1 << 20;
 
-/** A storage that merges no more than this does not start a thread, which costs about 50 ms and 15 MB. */
+/** A storage that merges no more than this does not need the other thread. */
 export const IN_PLACE_BYTES_MAX = 768 << 10;
+/**
+ * A process starts that thread only after it has merged this multiple of it. Starting costs about 100 ms and 15 MB, and
+ * merging so much in place takes as long, in pieces of about 5 ms.
+ */
+export const THREAD_START_FACTOR = 20;
 /** The thread ends after this time without work. Starting it again then costs less than one percent of a processor. */
 export const IDLE_THREAD_MS = 15_000;
 

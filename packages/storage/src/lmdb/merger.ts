@@ -3,6 +3,7 @@
  * runs at a time.
  */
 import { LatticeError } from "@lattice/model";
+import { THREAD_START_FACTOR } from "../limits.ts";
 import { mergeInBackground } from "./background-merge.ts";
 import { PAGE_BYTES } from "./journal/journal-frame.ts";
 import type { Journal } from "./journal/journal.ts";
@@ -12,6 +13,9 @@ import type { OverlayTable } from "./overlay/overlay-table.ts";
 /** To estimate the size of a merge: a row changes a leaf and a branch or a leaf of checksums, and LMDB writes data of its own. */
 const PAGES_PER_ROW = 2;
 export const MERGE_BYTES_MIN = 128 << 10;
+
+/** By all storages of this process, in either thread. */
+let mergedBytes = 0;
 
 export interface MergerOptions {
   readonly file: LmdbFile;
@@ -71,7 +75,8 @@ export class Merger {
   /** Whether the next merge is worth another thread. One that may fail stays here, where its caller learns of it at once. */
   get prefersBackground(): boolean {
     if (this.#fault !== undefined || this.bytesPending <= this.#inPlaceBytesLeft) return false;
-    const { file } = this.#options;
+    const { file, inPlaceBytesMax } = this.#options;
+    if (mergedBytes + this.bytesPending <= THREAD_START_FACTOR * inPlaceBytesMax) return false;
     if (file.damage !== undefined || !file.isInPlace) return false;
     const bytes = this.#mergeBytesMax();
     return file.hasPlenty(bytes) && file.canGrowBy(bytes);
@@ -92,6 +97,7 @@ export class Merger {
       if (!this.#succeededDespite(error, journal)) return false;
     }
     this.#inPlaceBytesLeft -= this.bytesPending;
+    mergedBytes += this.bytesPending;
     for (const table of tables) table.mergeDone();
     this.#merged(journal);
     return true;
@@ -100,6 +106,7 @@ export class Merger {
   /** Like `tryMerge`, in the other thread. It covers what was written before the call, which stays frozen if it fails. */
   async tryMergeInBackground(journal: Journal | undefined): Promise<boolean> {
     this.#inPlaceBytesLeft = 0;
+    mergedBytes += this.bytesPending;
     try {
       await this.#freezeAndMerge(journal);
     } catch (error) {
