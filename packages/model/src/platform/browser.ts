@@ -1,17 +1,23 @@
 /** `#platform` in browsers. Web Crypto is asynchronous, and missing on insecure origins, so hashes are computed here. */
 import { hmac } from "@noble/hashes/hmac.js";
-import { sha256 } from "@noble/hashes/sha2.js";
+import { sha256 as nobleSha256 } from "@noble/hashes/sha2.js";
 
-export { sha256 };
+const FRESH = /* @__PURE__ */ nobleSha256.create();
+/** A new hasher costs about as much as a short hash. */
+const reused = /* @__PURE__ */ nobleSha256.create();
+
+export function sha256(data: Uint8Array): Uint8Array {
+  return FRESH._cloneInto(reused).update(data).digest();
+}
 
 export function sha256All(parts: Iterable<Uint8Array>): Uint8Array {
-  const hasher = sha256.create();
+  const hasher = nobleSha256.create();
   for (const part of parts) hasher.update(part);
   return hasher.digest();
 }
 
 export function hmacSha256(key: Uint8Array, data: Uint8Array): Uint8Array {
-  return hmac(sha256, key, data);
+  return hmac(nobleSha256, key, data);
 }
 
 /** Only files and clusters use it, so it is short rather than fast. */
