@@ -4,12 +4,15 @@ import { build, type BuildOptions, type Plugin } from "esbuild";
 import { root } from "../run.ts";
 import { lazyCommonJs, parserOnly, requiredHttp } from "./adapted-packages.ts";
 import { bundledPackages } from "./bundled-packages.ts";
+import { lateParts } from "./late-parts.ts";
 import { nativeCode } from "./native-code.ts";
 
 export interface BundleOptions {
   /** The name of the package that the bundle is published in. */
   readonly name: string;
   readonly entries: Readonly<Record<string, string>>;
+  /** The file of an entry that programs have loaded before any dynamic import; see late-parts.ts. */
+  readonly main?: string;
   readonly outdir: string;
   /** Packages that remain dependencies. */
   readonly external?: readonly string[];
@@ -35,6 +38,7 @@ export interface Bundled {
 
 export async function bundle(options: BundleOptions): Promise<Bundled> {
   const { entries, outdir, external = [], isForBrowsers = false, withSources = false } = options;
+  const platform = options.overrides ?? (isForBrowsers ? FOR_BROWSERS : FOR_NODE);
   const { metafile } = await build({
     // Comments and hashes contain paths relative to this folder.
     absWorkingDir: root,
@@ -44,7 +48,8 @@ export async function bundle(options: BundleOptions): Promise<Bundled> {
     splitting: true,
     format: "esm",
     sourcemap: true,
-    ...(options.overrides ?? (isForBrowsers ? FOR_BROWSERS : FOR_NODE)),
+    ...platform,
+    ...(options.main !== undefined && { plugins: [lateParts(options.main), ...platform.plugins!] }),
     ...(options.isCompact === true && { minifyWhitespace: true, lineLimit: 200 }),
     ...(options.isMovable === true && { inject: [join(import.meta.dirname, "installed-meta.ts")] }),
     // Only an app's own bundler knows whether it builds for development.

@@ -113,6 +113,7 @@ export async function stageLibrary(library: Library, into: string): Promise<obje
           ]
         : []),
     ]) as Record<string, string>,
+    ...(folder === "runtime" && { main: join(source, "src/index.ts") }),
     outdir: join(into, "dist"),
     external,
     isForBrowsers,
