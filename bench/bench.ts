@@ -34,12 +34,14 @@ import { benchRaftNode } from "./consensus/raft-node.ts";
 import { benchScale } from "./mesh/scale.ts";
 import { benchSearch } from "./mesh/search.ts";
 import { benchStores } from "./mesh/stores.ts";
+import { benchTurns } from "./mesh/turns.ts";
 import { benchText } from "./mesh/text.ts";
 
 const benches: Readonly<Record<string, () => Promise<void>>> = {
   put: benchDurablePut,
   get: benchGet,
   sync: benchFirstSync,
+  turns: benchTurns,
   files: benchFiles,
   scale: benchScale,
   search: benchSearch,
@@ -116,7 +118,8 @@ tables follows rows through an encrypted team with a keeper, beside other librar
                      lists          the first query after a start, a new order by text, and page 30 of a live list
                      snapshot       each further row of a snapshot, in Node
                      page           join and reload in Chromium, beside SQLite-wasm and Dexie
-                     grown          join 10,000 single writes of three people
+                     grown          join 10,000 single writes of three people, beside Hypercore
+                     empty          a program joins an empty team, beside the previous release
                      newcomer       first rows after 4,000 and 30,000 single writes, beside a join after a checkpoint
                      live           insert beside 100 live queries
                      lone           bytes at the keeper for one write between two nodes

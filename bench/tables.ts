@@ -1,6 +1,7 @@
 /** `pnpm bench tables`: follows rows through encrypted teams with a keeper, beside other libraries. */
 import { parseArgs } from "node:util";
 import { withScratch } from "./scratch.ts";
+import { empty } from "./tables/jobs/empty.ts";
 import { grown } from "./tables/jobs/grown.ts";
 import { lists } from "./tables/jobs/lists.ts";
 import { live } from "./tables/jobs/live.ts";
@@ -27,6 +28,7 @@ const JOBS: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
   snapshot,
   page,
   grown,
+  empty,
   newcomer,
   live,
   lone,

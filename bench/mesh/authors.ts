@@ -72,6 +72,31 @@ export async function writeHistory(
   }
 }
 
+/** Adds puts by authors who take turns. Each cites the one before, so with several authors each is signed. */
+export async function writeInTurns(
+  store: Store,
+  { authorCount, count }: Pick<History, "authorCount" | "count">,
+): Promise<void> {
+  const chains = Array.from({ length: authorCount }, (_, author) => newChain(store, author));
+  for (const { signer } of chains) await admit(store, signer.publicKey);
+  await store.history.unsent.releaseAll();
+  let heads = store.log.heads();
+  let timestamp: bigint = store.log.head.maxTimestamp;
+  let step: Offered[] = [];
+  for (let index = 0; index < count; index++) {
+    const chain = chains[index % authorCount]!;
+    const endsStep = (index + 1) % STEP_COUNT === 0 || index + 1 === count;
+    const condition = heads.filter((id) => id !== chain.prev);
+    const isSigned = authorCount > 1 || endsStep;
+    timestamp += 1n;
+    step.push(writeOne(store, chain, { keys: [`key/${index}`], timestamp, condition, isSigned }));
+    heads = [chain.prev];
+    if (!endsStep) continue;
+    await ingestAll(store, step);
+    step = [];
+  }
+}
+
 /**
  * Adds a branch of an author that begins right after the genesis. No frontier shows that another node lacks the first such
  * branch. Its writes are dated at random within the author's history, or after everything else.

@@ -1,5 +1,6 @@
 /** The host or the guest of a turn: `side.ts CONTESTANT DIRECTORY`. It runs the steps that its parent sends. */
 import { mkdirSync } from "node:fs";
+import { ownMs } from "../tables/meters.ts";
 import { writeInBulk, type Workload } from "./bulk-write.ts";
 import type { Guest, Offer } from "./contestant.ts";
 import { contestants } from "./contestants.ts";
@@ -21,10 +22,10 @@ const steps = {
   async openGuest(): Promise<void> {
     guest = await contestant.openGuest(directory);
   },
-  async fetch(offer: Offer): Promise<{ syncMs: number }> {
+  async fetch(offer: Offer): Promise<{ syncMs: number; processorMs: number }> {
     const start = performance.now();
-    await guest.fetch(offer);
-    return { syncMs: performance.now() - start };
+    const processorMs = await ownMs(() => guest.fetch(offer));
+    return { syncMs: performance.now() - start, processorMs };
   },
   closeGuest: async (): Promise<void> => void (await guest.close()),
   check: (offer: Offer): Promise<void> => assertEntries(contestant.readBack(directory, offer), offer.count),

@@ -11,6 +11,8 @@ export interface Figures {
   readonly count: number;
   readonly writtenPerSecond: number;
   readonly syncedPerSecond: number;
+  /** The guest's processor time for the sync. */
+  readonly syncProcessorMs: number;
 }
 
 /** A turn counts as stuck after this many times the limit for writing. */
@@ -30,7 +32,7 @@ export function runTurn(name: string, workload: Workload): Promise<Figures> {
     try {
       await ask(guest, "openGuest");
       const { offer, writeMs } = await ask(host, "writeAndServe", workload);
-      const { syncMs } = await ask(guest, "fetch", offer);
+      const { syncMs, processorMs } = await ask(guest, "fetch", offer);
       // The host goes first, so that nothing can arrive after the measurement.
       await kill(host);
       await ask(guest, "closeGuest");
@@ -40,6 +42,7 @@ export function runTurn(name: string, workload: Workload): Promise<Figures> {
         count,
         writtenPerSecond: perSecond(count, writeMs),
         syncedPerSecond: perSecond(count, syncMs),
+        syncProcessorMs: processorMs,
       };
     } finally {
       await Promise.all([kill(host), kill(guest)]);

@@ -8,8 +8,8 @@ import { previousPackages } from "../../test/harness/releases/installed.ts";
 import { ownPackages } from "../../test/harness/releases/own-packages.ts";
 import type { FirstList } from "./first-list.ts";
 
-/** With an invite, it joins. Without one, it opens its copy. */
-export type Program = (invite?: string) => Promise<FirstList & { readonly closedMs: number }>;
+/** With an invite, it joins. Without one, it opens its copy. `data` is another folder for that. */
+export type Program = (invite?: string, data?: string) => Promise<FirstList & { readonly closedMs: number }>;
 
 const PACKAGES = ["app", "runtime"] as const;
 /** A program with only a folder would otherwise call the local network and its router. */
@@ -22,8 +22,8 @@ export async function installProgram(folder: string, { isPrevious = false } = {}
     : await ownPackages(PACKAGES, `${folder}-packages`);
   await bundleInto(folder);
   symlinkSync(join(installed, "node_modules"), join(folder, "node_modules"));
-  return async (invite) => {
-    const words = [join(folder, "list.mjs"), join(folder, "data"), ...(invite ? [invite] : [])];
+  return async (invite, data = join(folder, "data")) => {
+    const words = [join(folder, "list.mjs"), data, ...(invite ? [invite] : [])];
     const env = { ...process.env, ...QUIET };
     const { stdout } = await promisify(execFile)(process.execPath, words, { env });
     return JSON.parse(stdout) as Awaited<ReturnType<Program>>;

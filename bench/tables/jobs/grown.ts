@@ -1,4 +1,6 @@
 /** A team that has grown by single writes of three people. All are within the window, so a newcomer replays them. */
+import { installLibraries } from "../../peers/libraries.ts";
+import { runTurn } from "../../peers/turn.ts";
 import { grow, WRITES_PER_ROW } from "../grow.ts";
 import { member } from "../member.ts";
 import { counted, printSize, printTime } from "../print.ts";
@@ -11,7 +13,8 @@ export async function grown(stage: Stage): Promise<void> {
   const writes = `${counted(count * WRITES_PER_ROW)} single writes`;
   const json = { peer: ["the JSON", jsonBytes(count)] } as const;
   const joined = await member.join({ ...team, folder: stage.newFolder() });
-  printTime(`Node joins ${writes}, ${counted(count)} rows`, joined.ms);
+  const peer = ["Hypercore", await hypercoreMs(count * WRITES_PER_ROW)] as const;
+  printTime(`Node joins ${writes}, ${counted(count)} rows`, joined.ms, { peer, goal: "0.8 ×" });
   printTime("  until idle", joined.untilIdleMs);
   printSize("  peak memory", joined.memoryBytes);
   printSize("  download", joined.downloadBytes, json);
@@ -21,4 +24,11 @@ export async function grown(stage: Stage): Promise<void> {
   printTime(`a page joins ${writes}`, page.ms, { peer: ["Node", joined.ms], goal: "1.4 ×" });
   printTime("  until idle", page.untilIdleMs, { peer: ["Node", joined.untilIdleMs] });
   printSize("  its storage", page.storageBytes, json);
+}
+
+/** It fetches as many blocks of one author, and builds no state from them. */
+async function hypercoreMs(count: number): Promise<number> {
+  installLibraries();
+  const figures = await runTurn("hypercore", { count, batchCount: 1, inFlightCount: 64, limitMs: 60_000 });
+  return figures.syncProcessorMs;
 }
