@@ -2,7 +2,7 @@
  * A table of the state that maintains a digest of its rows: the sum of SHA-256(key length ‖ key ‖ value
  * length ‖ value) (weaver.md §8). The digest does not depend on the order of writes.
  */
-import { copyBytes, defined, equalBytes, sha256, type Hash, type SetSum } from "@lattice/model";
+import { equalBytes, sha256, type Hash, type SetSum } from "@lattice/model";
 import type { StateRange, StateTable } from "@lattice/store";
 import type { Table } from "@lattice/storage";
 
@@ -29,9 +29,6 @@ function writeU32be(out: Uint8Array, value: number, offset: number): void {
 export class DigestTable implements StateTable {
   readonly #table: Table;
   readonly #sum: SetSum;
-  /** Caches the row that was read last, because most writes follow a read of the same row. */
-  #lastKey: Uint8Array | undefined;
-  #lastValue: Uint8Array | undefined;
 
   constructor(table: Table, sum: SetSum) {
     this.#table = table;
@@ -39,12 +36,7 @@ export class DigestTable implements StateTable {
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    if (this.#lastKey === undefined || !equalBytes(this.#lastKey, key)) {
-      this.#lastValue = this.#table.get(key);
-      // The caller may reuse its array for the next row.
-      this.#lastKey = copyBytes(key);
-    }
-    return this.#lastValue;
+    return this.#table.get(key);
   }
 
   has(key: Uint8Array): boolean {
@@ -60,28 +52,26 @@ export class DigestTable implements StateTable {
   }
 
   put(key: Uint8Array, value: Uint8Array): void {
-    const before = this.get(key);
-    if (before !== undefined && equalBytes(before, value)) return;
-    // This comes first because it throws if the row is too large, and the caller may catch that and continue.
-    this.#table.put(key, value);
-    if (before !== undefined) this.#sum.remove(rowHash(key, before));
-    this.#sum.add(rowHash(key, value));
-    this.#noteChange();
+    this.replace(key, this.get(key), value);
   }
 
   delete(key: Uint8Array): boolean {
     const before = this.get(key);
-    if (before === undefined) return false;
-    this.#sum.remove(rowHash(key, before));
-    this.#noteChange();
-    return this.#table.delete(key);
+    this.replace(key, before, undefined);
+    return before !== undefined;
   }
 
-  /** Called on each change with the previous value. Neither array changes afterwards. */
-  protected onChange(_key: Uint8Array, _before: Uint8Array | undefined): void {}
-
-  #noteChange(): void {
-    this.onChange(defined(this.#lastKey, "a row is read before it changes"), this.#lastValue);
-    this.#lastKey = undefined;
+  /** Changes a row that the caller has read, so `before` must be its stored value. Undefined means no row. */
+  replace(key: Uint8Array, before: Uint8Array | undefined, after: Uint8Array | undefined): void {
+    if (isSameValue(before, after)) return;
+    // This comes first because it throws if the row is too large, and the caller may catch that and continue.
+    if (after === undefined) this.#table.delete(key);
+    else this.#table.put(key, after);
+    if (before !== undefined) this.#sum.remove(rowHash(key, before));
+    if (after !== undefined) this.#sum.add(rowHash(key, after));
   }
+}
+
+export function isSameValue(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
+  return a === undefined || b === undefined ? a === b : equalBytes(a, b);
 }

@@ -46,7 +46,9 @@ export class IndexUpdater {
       for (const name of indexTables(this.#type)) sums.reset(name);
       if (this.#oldRows.step(table)) return { after };
     }
-    const next = this.#type.indexes?.fill(new AppTx(table, sums, this.#type), after);
+    const tx = new AppTx(table, sums, this.#type);
+    const next = this.#type.indexes?.fill(tx, after);
+    tx.finish();
     if (next !== undefined) return { after: next };
     table(META_TABLE).put(INDEXED_KEY, cursor);
     return undefined;

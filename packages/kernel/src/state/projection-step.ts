@@ -140,6 +140,11 @@ export class ProjectionStep {
     return this.#writes.settle(budget);
   }
 
+  /** See `AppTx.finish`. */
+  finish(): void {
+    this.#writes.finish();
+  }
+
   get #meta(): Table {
     return this.#table(META_TABLE);
   }

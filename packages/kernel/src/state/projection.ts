@@ -438,11 +438,12 @@ export class Projection {
       step.until = isApart ? Math.min(head, step.systemWseq + PROJECT_COUNT_MAX) : step.systemWseq;
       while (step.systemWseq < step.until && !step.restart && !budget.isSpent)
         step.projectSystem(this.#read(step.systemWseq + 1, budget));
-      if (step.restart) forgetApp(sums, this.#type);
       const isReplaying =
         limit === 0 || step.restart
           ? this.replays.isUnfinished
           : this.replays.settle(step, { mustFinish: this.#isSearching });
+      step.finish();
+      if (step.restart) forgetApp(sums, this.#type);
       const { systemWseq, latestOp } = step;
       const cursor = { wseq: step.restart ? 0 : wseq, systemWseq, latestOp, isReplaying };
       return { step, cursor: this.#metadata.write(table, sums, cursor) };

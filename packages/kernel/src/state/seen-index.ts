@@ -36,12 +36,13 @@ export class SeenIndex {
     this.#log = log;
   }
 
-  /** Indexes the log up to this position. */
-  advance(toWseq: number): void {
+  /** Indexes the log up to this position. A caller that has the record there passes it, to save reading it again. */
+  advance(toWseq: number, last?: Witnessed): void {
     const [wseq = 0, heads = 0] = numbersOf(this.#table.get(CURSOR) ?? NOTHING);
     if (wseq >= toWseq) return;
     let headCount = heads;
-    for (let at = wseq + 1; at <= toWseq; at++) headCount = this.#add(this.#log.at(at), headCount);
+    for (let at = wseq + 1; at < toWseq; at++) headCount = this.#add(this.#log.at(at), headCount);
+    headCount = this.#add(last ?? this.#log.at(toWseq), headCount);
     this.#table.put(CURSOR, rowOf([toWseq, headCount]));
   }
 
@@ -120,5 +121,8 @@ function rowOf(numbers: readonly number[]): Uint8Array {
 }
 
 function numbersOf(row: Uint8Array): number[] {
-  return Array.from({ length: row.length >> 3 }, (_, at) => readSeqBe(row, 8 * at));
+  // This runs for each write, and `Array.from` is several times slower.
+  const numbers: number[] = [];
+  for (let at = 0; at + 8 <= row.length; at += 8) numbers.push(readSeqBe(row, at));
+  return numbers;
 }

@@ -94,7 +94,7 @@ export function loadNextPart(snapshot: Snapshot, options: LoadOptions): void {
     const tx = new AppTx(table, sums, type);
     for (const [key, value] of snapshot.rowsAt(index, open))
       type.convertRow!(tx, { table: own, key, value }, layout);
-    return;
+    return tx.finish();
   }
   if (!type.tables.includes(own))
     throw new LatticeError("corrupt", `the snapshot has a table "${own}", which ${type.type} does not know`);

@@ -98,6 +98,11 @@ export class WriteApplier {
     return this.#options.type.ordering?.settle(this.#begin(), undefined, budget) === true;
   }
 
+  /** See `AppTx.finish`. */
+  finish(): void {
+    this.#tx?.finish();
+  }
+
   /** Invalid rows can come from a forged snapshot. No rebuild would mend those, and only an open store can go back. */
   #isDamage(error: unknown): boolean {
     const mayBeForged =
@@ -138,11 +143,12 @@ export class WriteApplier {
     return this.#reason(id) === PoisonReason.outdated;
   }
 
-  #seeingAt({ intention, wseq }: Witnessed): Seeing {
+  #seeingAt(record: Witnessed): Seeing {
+    const { intention, wseq } = record;
     const { table, log } = this.#options;
     if (log.coverage !== undefined) return citedSeeing(intention, log, table(SEEN_TABLE));
     const index = new SeenIndex(table(SEEN_TABLE), log);
-    index.advance(wseq);
+    index.advance(wseq, record);
     return { hasSeen: (id) => id.length === ID_BYTES && index.hasSeen(wseq, id as IntentionId) };
   }
 
