@@ -1,9 +1,10 @@
 /**
- * Measures and decodes UTF-8. Core; no I/O.
+ * Measures, encodes and decodes UTF-8. Core; no I/O.
  *
  * The limits of tables are in bytes, and keys and values are stored as UTF-8. So these functions run for each cell of
  * an import and each row of a scan. All their special cases are for speed, and give the same result as the general way.
  */
+import { utf8 } from "@lattice/model";
 
 const BEYOND_ASCII = /[^\0-\x7f]/;
 /** A UTF-16 code unit takes at most this many bytes in UTF-8. */
@@ -39,6 +40,21 @@ export function byteCount(text: string): number {
     count += hasTwoBytes ? 1 : 2;
   }
   return count;
+}
+
+/** Encodes a text into `out`, which must have room for it from `from` on. Returns the number of bytes. */
+export function writeUtf8(text: string, out: Uint8Array, from: number): number {
+  // Copying ASCII letter by letter saves an array for its encoding.
+  for (let at = 0; at < text.length; at++) {
+    const unit = text.charCodeAt(at);
+    if (unit >= 0x80) {
+      const bytes = utf8(text);
+      out.set(bytes, from);
+      return bytes.length;
+    }
+    out[from + at] = unit;
+  }
+  return text.length;
 }
 
 /** Decodes the bytes from `from` up to, but without, `to`. */

@@ -10,6 +10,7 @@ import {
   TIME_MS_MAX,
   VALUE_BYTES_MAX,
 } from "../src/limits.ts";
+import { refusalOfOp } from "../src/state/check-op.ts";
 import { valueOf } from "../src/state/content.ts";
 import { decodeRecord } from "../src/state/record.ts";
 import { conflictOf, rowMessage } from "../src/state/row-message.ts";
@@ -60,6 +61,27 @@ test.each<[string, object[], boolean]>([
   const ann = replica("ann");
   ann.submit({ rows: written });
   expect(ann.refused.size).toBe(Number(!isAccepted));
+});
+
+const one = { field: "f", value: "1" };
+const element = { field: "s", element: "1", value: "true" };
+
+test.each<[string, object]>([
+  ["the name of a table is invalid", { table: "" }],
+  ["the id of a row is invalid", { id: "\0" }],
+  ["the name of a field is invalid", { cells: [{ ...one, field: "$" }, element, element] }],
+  ["the name of a field is invalid", { texts: [{ field: "$" }] }],
+  ["a time of creation is invalid", { birth: { createdMs: 0.5 } }],
+  ["it writes a field twice", { cells: [one, element, element] }],
+  [
+    "a value is not canonical JSON",
+    { cells: [{ ...one, value: "01" }, element, { ...element, element: "2" }] },
+  ],
+  ["it supersedes an id of 1 bytes; an id has 40", { supersedes: [utf8("x")] }],
+])("a row that is almost like the valid one before it is refused: %s", (reason, difference) => {
+  const valid = { ...at, cells: [one, element, { ...element, element: "2" }] };
+  const op = rowsV1.RowsOp.create({ rows: [valid, { ...valid, id: "b", ...difference }] });
+  expect(refusalOfOp(ZERO_ID, op)).toBe(reason);
 });
 
 test("an op without rows is only accepted as the fence after an upgrade", () => {

@@ -20,7 +20,8 @@ import { documentOpOf } from "../text/document-name.ts";
 import { OpenRecord, RECORD_LAYOUT, withCells } from "./cells.ts";
 import { refusalOfOp } from "./check-op.ts";
 import { birthContent, fileContent, REMOVED } from "./content.ts";
-import { entriesOf, IndexWriter } from "./indexes.ts";
+import { IndexChange } from "./index-change.ts";
+import { IndexWriter } from "./indexes.ts";
 import {
   BIRTH,
   cellKey,
@@ -35,7 +36,6 @@ import {
   TEXTS,
 } from "./keys.ts";
 import { NewRows } from "./new-rows.ts";
-import { StoredRow } from "./stored-row.ts";
 
 type Write = Op<RowsOp> & Seeing;
 
@@ -75,19 +75,20 @@ function applyRows(tx: StateTx, applying: Applying): string[] {
 
   // The indexes follow from the rows before and after the write. Reading a row can take a range, which is slow right
   // after a write to its table. So there are three loops and not one: read all, write all, and read all again.
-  const entriesBefore = otherRows.map((row) => entriesOf(tx, new StoredRow(tx, row)));
-  for (const row of otherRows) {
-    applyCells(tx, row, applying);
+  const changes = otherRows.map((row) => new IndexChange(tx, row));
+  const records = otherRows.map((row) => {
+    const record = applyCells(tx, row, applying);
     applyTexts(tx, row, applying);
-  }
-  for (const [at, row] of otherRows.entries())
-    indexes.replace(entriesOf(tx, new StoredRow(tx, row)), entriesBefore[at]);
+    return record;
+  });
+  for (const [at, change] of changes.entries()) change.finish(indexes, records[at]);
   indexes.finish();
 
   return op.payload.rows.map(rowKey);
 }
 
-function applyCells(tx: StateTx, row: RowWrite, { op, isCut }: Applying): void {
+/** Returns the row's new record. Undefined if that has not changed, or if the layout has none. */
+function applyCells(tx: StateTx, row: RowWrite, { op, isCut }: Applying): Uint8Array | undefined {
   // The record takes the place of the table `CELLS` for the registers. It is changed in memory, and saved once.
   const record = op.layout === RECORD_LAYOUT ? new OpenRecord(tx, recordKey(row)) : undefined;
   const registers = openRegisters(record ? withCells(tx, record) : tx, CELLS);
@@ -113,7 +114,7 @@ function applyCells(tx: StateTx, row: RowWrite, { op, isCut }: Applying): void {
     if (after?.shown.value === undefined) tx.table(ELEMENTS).delete(key);
     else tx.table(ELEMENTS).put(key, NO_BYTES);
   }
-  record?.save();
+  return record?.save();
 }
 
 function applyTexts(tx: StateTx, row: RowWrite, { op, isCut }: Applying): void {

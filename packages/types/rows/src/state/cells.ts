@@ -129,9 +129,12 @@ export class OpenRecord implements Pick<StateTable, "get" | "put" | "delete"> {
     return false;
   }
 
-  /** Without a change it stores nothing, so a row that has had only cut writes gets no record. */
-  save(): void {
-    if (this.#isChanged) this.#table.put(this.#key, encodeRecord(this.#record));
+  /** Returns what it has stored. Without a change that is nothing, so a row that has had only cut writes gets no record. */
+  save(): Uint8Array | undefined {
+    if (!this.#isChanged) return undefined;
+    const encoded = encodeRecord(this.#record);
+    this.#table.put(this.#key, encoded);
+    return encoded;
   }
 
   /** A new name has pushed the last cell out of a full list. If that cell is loose, it has its entry already. */

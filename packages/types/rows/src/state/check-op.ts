@@ -28,7 +28,21 @@ const NON_ELEMENT_STARTS = "[{n";
 export function refusalOfOp(id: IntentionId, { rows, hasRules = false }: RowsOp): string | undefined {
   if (rows.length === 0) return "it writes nothing";
   if (hasDuplicates(rows, rowKey)) return "it writes a row twice";
-  return firstRefusal(rows, (row) => refusalOfTable(row, hasRules) ?? refusalOfRow(id, row));
+  for (const [at, row] of rows.entries()) {
+    // For speed, a row skips the checks of names that the row before it has passed. The order of the checks decides the
+    // reason, so it must not change.
+    const hasNewNames = at === 0 || !hasSameNames(row, rows[at - 1]!);
+    const refusal =
+      (hasNewNames ? refusalOfTable(row, hasRules) : undefined) ??
+      refusalOfId(row) ??
+      (hasNewNames ? refusalOfFields(row) : undefined) ??
+      refusalOfBirth(row) ??
+      (hasNewNames ? refusalOfRepeats(row) : undefined) ??
+      firstRefusal(row.cells, refusalOfCell) ??
+      refusalOfSuperseded(id, row);
+    if (refusal !== undefined) return refusal;
+  }
+  return undefined;
 }
 
 /** Whether a `Date` can hold this time. */
@@ -54,24 +68,44 @@ function refusalOfTable({ table, texts }: RowWrite, hasRules: boolean): string |
   return rule !== undefined && texts.length > 0 ? "a table with a rule has no rich texts" : undefined;
 }
 
-function refusalOfRow(id: IntentionId, row: RowWrite): string | undefined {
-  const { birth, cells, texts } = row;
-  if (idProblem(row.id) !== undefined) return "the id of a row is invalid";
-  if (firstRefusal([...cells, ...texts], ({ field }) => fieldProblem(field)) !== undefined)
-    return "the name of a field is invalid";
-  if (birth?.createdMs !== undefined && !isTime(birth.createdMs)) return "a time of creation is invalid";
+/** Whether a row has no rich texts, and the same table and cells as another. Their values may differ. */
+function hasSameNames({ table, cells, texts }: RowWrite, other: RowWrite): boolean {
+  if (table !== other.table || cells.length !== other.cells.length || texts.length > 0) return false;
+  return cells.every(
+    ({ field, element }, at) => field === other.cells[at]!.field && element === other.cells[at]!.element,
+  );
+}
 
+function refusalOfId({ id }: RowWrite): string | undefined {
+  return idProblem(id) === undefined ? undefined : "the id of a row is invalid";
+}
+
+function refusalOfFields({ cells, texts }: RowWrite): string | undefined {
+  const isValid = cells.every(hasValidField) && texts.every(hasValidField);
+  return isValid ? undefined : "the name of a field is invalid";
+}
+
+function hasValidField({ field }: { readonly field: string }): boolean {
+  return fieldProblem(field) === undefined;
+}
+
+function refusalOfBirth({ birth }: RowWrite): string | undefined {
+  const isValid = birth?.createdMs === undefined || isTime(birth.createdMs);
+  return isValid ? undefined : "a time of creation is invalid";
+}
+
+function refusalOfRepeats({ cells, texts }: RowWrite): string | undefined {
   // The elements of a set share their field, so only `cellName` shows a real repeat. The first test is for speed: most
   // rows repeat no field, and need not build those names.
   const repeatsCell = hasDuplicates(cells, fieldOf) && hasDuplicates(cells, cellName);
-  if (repeatsCell || hasDuplicates(texts, fieldOf)) return "it writes a field twice";
+  return repeatsCell || hasDuplicates(texts, fieldOf) ? "it writes a field twice" : undefined;
+}
 
-  // The row, its birth and each cell list the earlier writes that they replace, which must be older than this op's
-  // `id`. Without a birth, `row` is simply checked twice.
-  return (
-    firstRefusal(cells, refusalOfCell) ??
-    firstRefusal([row, birth ?? row, ...cells], ({ supersedes }) => refusalOfWrite({ id, supersedes }))
-  );
+/** The row, its birth and each cell list the earlier writes that they replace, which must be older than the op's `id`. */
+function refusalOfSuperseded(id: IntentionId, row: RowWrite): string | undefined {
+  const refusalOf = ({ supersedes }: Pick<RowWrite, "supersedes">): string | undefined =>
+    refusalOfWrite({ id, supersedes });
+  return refusalOf(row) ?? (row.birth && refusalOf(row.birth)) ?? firstRefusal(row.cells, refusalOf);
 }
 
 function refusalOfCell({ element, value, file }: CellWrite): string | undefined {

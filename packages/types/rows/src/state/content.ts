@@ -26,17 +26,6 @@ export const PRESENT = "true";
 /** No JSON starts with it. */
 export const FILE_MARK = "@";
 
-/** Any other first letter is that of a number. */
-const KIND_BY_FIRST_LETTER: Readonly<Record<string, string>> = {
-  '"': "string",
-  "[": "array",
-  "{": "object",
-  t: "boolean",
-  f: "boolean",
-  n: "null",
-  [FILE_MARK]: "file",
-};
-
 /** Takes a *head*, which is one of the current writes of a cell. A removal is stored as a head without a value. */
 export function contentOf({ value }: Head): string {
   return value === undefined ? REMOVED : decodeUtf8(value);
@@ -52,7 +41,24 @@ export function isValue(content: string): boolean {
 
 /** The kind under which a table counts and lists a field. Requires a content that is not a removal. */
 export function kindOfContent(content: string): string {
-  return KIND_BY_FIRST_LETTER[content[0]!] ?? "number";
+  // This runs for each cell of an import, and a lookup in an object is several times slower.
+  switch (content[0]) {
+    case '"':
+      return "string";
+    case "[":
+      return "array";
+    case "{":
+      return "object";
+    case "t":
+    case "f":
+      return "boolean";
+    case "n":
+      return "null";
+    case FILE_MARK:
+      return "file";
+    default:
+      return "number";
+  }
 }
 
 /** Like `kindOfContent`, for a value that is parsed. */

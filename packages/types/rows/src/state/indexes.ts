@@ -33,9 +33,9 @@ export const FILES = "files";
 
 /** The keys that one row has in each index. They are texts, so that maps and sets can compare them. */
 export interface Entries {
-  readonly counts: string[];
+  readonly counts: readonly string[];
   /** These keys are binary, so they are in the form of `bytesKey`, with one letter for each byte. */
-  readonly files: string[];
+  readonly files: readonly string[];
 }
 
 export function entriesOf(read: StateReader, row: StoredRow): Entries {
@@ -74,40 +74,44 @@ export function entriesOf(read: StateReader, row: StoredRow): Entries {
  */
 export class IndexWriter {
   readonly #tx: StateTx;
-  readonly #countChanges = new Map<string, number>();
+  /** The change in the number of rows that have each list of counts. Rows that are alike can share one list. */
+  readonly #rowChanges = new Map<Entries["counts"], number>();
 
   constructor(tx: StateTx) {
     this.#tx = tx;
   }
 
   /** Replaces the entries of one row. Without `before`, the row had none. */
-  replace(after: Entries, before: Entries = { counts: [], files: [] }): void {
+  replace(after: Entries, before?: Entries): void {
+    if (before !== undefined) this.repeat(before, -1);
+    this.repeat(after, 1);
+    if (after.files.length === 0 && !before?.files.length) return;
+
     // Two versions of a field can have the same file, and so the same key. The sets remove such repeats. A key that is
     // in both lists needs no write, so what remains in `addedFiles` is new.
     const addedFiles = new Set(after.files);
-    for (const key of new Set(before.files)) {
+    for (const key of new Set(before?.files)) {
       const isKept = addedFiles.delete(key);
       if (!isKept) this.#tx.table(FILES).delete(bytesFromKey(key));
     }
     for (const key of addedFiles) this.#tx.table(FILES).put(bytesFromKey(key), NO_BYTES);
-
-    const changes = this.#countChanges;
-    for (const key of before.counts) changes.set(key, (changes.get(key) ?? 0) - 1);
-    for (const key of after.counts) changes.set(key, (changes.get(key) ?? 0) + 1);
   }
 
   /**
-   * Counts further rows that have these entries, and no files.
+   * Counts further rows that have these entries, and leaves their files out.
    * A rebuild of the indexes uses it for rows that are alike.
    */
   repeat({ counts }: Entries, rowCount: number): void {
-    const changes = this.#countChanges;
-    for (const key of counts) changes.set(key, (changes.get(key) ?? 0) + rowCount);
+    this.#rowChanges.set(counts, (this.#rowChanges.get(counts) ?? 0) + rowCount);
   }
 
   finish(): void {
+    const changes = new Map<string, number>();
+    for (const [counts, rowCount] of this.#rowChanges)
+      for (const name of counts) changes.set(name, (changes.get(name) ?? 0) + rowCount);
+
     const table = this.#tx.table(COUNTS);
-    for (const [name, change] of this.#countChanges) {
+    for (const [name, change] of changes) {
       if (change === 0) continue;
       const key = utf8(name);
       // `readSeqBe` reads an empty array as zero.

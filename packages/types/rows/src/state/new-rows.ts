@@ -9,7 +9,7 @@
  * with. This write becomes the only one of each cell, and the record and its index entries follow from the op alone.
  */
 import { compareBytes, utf8 } from "@lattice/model";
-import type { Op, StateTx } from "@lattice/store";
+import type { Op, StateTable, StateTx } from "@lattice/store";
 import type { CellWrite, RowsOp, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import { RECORD_CELL_COUNT_MAX, RECORD_VALUE_BYTES_MAX } from "../limits.ts";
 import { textFieldsOf } from "../text/document-name.ts";
@@ -25,25 +25,34 @@ const BUILT_IN_CELL_COUNT = 2;
 
 /** What rows share if they have the same table, fields and kinds of values. Neighbours in an op mostly do. */
 interface Shape {
-  /** The row from which it was computed. */
-  readonly sample: RowWrite;
+  readonly table: string;
+  /** For each of a row's `cells`, its field and the kind of its value. */
+  readonly fields: readonly string[];
+  readonly kinds: readonly string[];
   /** Indexes into a row's `cells`, sorted by name, as a record has them. */
   readonly order: readonly number[];
   /** The names of all cells of the record, in its order. */
   readonly names: readonly Uint8Array[];
-  /** The keys in the index that counts the rows for each table, field and kind of value. */
-  readonly counts: readonly string[];
+  /** Those of a row that has neither a wide id nor rich texts. */
+  readonly entries: Entries;
 }
+
+/** Only the last shape is kept, because rows of one shape mostly follow each other, also in separate ops. */
+let lastShape: Shape | undefined;
 
 /** Writes the new rows of one op. The op must be valid and not cut, and the state must have layout 2. */
 export class NewRows {
   readonly #tx: StateTx;
+  readonly #cells: StateTable;
   readonly #op: Op<RowsOp>;
-  #lastShape: Shape | undefined;
+  /** The content of each row's existence is the write's sequence number. */
+  readonly #existence: string;
 
   constructor(tx: StateTx, op: Op<RowsOp>) {
     this.#tx = tx;
+    this.#cells = tx.table(CELLS);
     this.#op = op;
+    this.#existence = String(op.seq);
   }
 
   /**
@@ -52,28 +61,24 @@ export class NewRows {
   put(row: RowWrite): Entries | undefined {
     if (!isSimpleInsertion(row)) return undefined;
     const key = recordKey(row);
-    if (this.#tx.table(CELLS).get(key) !== undefined) return undefined;
+    if (this.#cells.get(key) !== undefined) return undefined;
 
-    // Only the last shape is kept, because rows of one shape mostly follow each other.
-    if (this.#lastShape === undefined || !hasSameShape(row, this.#lastShape.sample))
-      this.#lastShape = shapeOf(row);
-    const shape = this.#lastShape;
+    if (lastShape === undefined || !hasShape(row, lastShape)) lastShape = shapeOf(row);
+    const { order, names, entries } = lastShape;
 
     const { table, id, birth, cells } = row;
-    // The content of the existence is the write's sequence number.
-    const contents = [String(this.#op.seq), birthContent(birth!)];
-    for (const at of shape.order) contents.push(cells[at]!.value);
-    this.#tx.table(CELLS).put(key, encodeNewRecord(this.#op, shape.names, contents));
+    const contents = [this.#existence, birthContent(birth!)];
+    for (const at of order) contents.push(cells[at]!.value);
+    this.#cells.put(key, encodeNewRecord(this.#op, names, contents));
 
-    const counts = [...shape.counts];
+    // This write has no rich texts, but the general path also counts those that are stored already, so this does too.
+    // That is only defensive: a write that stores a text also stores the record.
+    const textFields = textFieldsOf(this.#tx, { table, id, generation: birth!.generation });
+    const counts = textFields.map((field) => countKey(table, field, "text"));
     // The index also counts the ids with *wide* letters, such as emoji, because keys and queries sort those
     // differently. `WIDE_IDS` is a reserved field name for that count.
     if (WIDE_LETTER.test(id)) counts.push(countKey(table, WIDE_IDS, "string"));
-    // This write has no rich texts, but the general path also counts those that are stored already, so this does too.
-    // That is only defensive: a write that stores a text also stores the record.
-    for (const field of textFieldsOf(this.#tx, { table, id, generation: birth!.generation }))
-      counts.push(countKey(table, field, "text"));
-    return { counts, files: [] };
+    return counts.length === 0 ? entries : { counts: [...entries.counts, ...counts], files: [] };
   }
 }
 
@@ -101,28 +106,25 @@ function isSmallNewValue({ element, value, supersedes }: CellWrite): boolean {
   );
 }
 
-function hasSameShape(row: RowWrite, { table, cells }: RowWrite): boolean {
-  if (row.table !== table || row.cells.length !== cells.length) return false;
-  return row.cells.every(({ field, value }, at) => {
-    const other = cells[at]!;
-    if (field !== other.field) return false;
-    // The first letter of JSON decides its kind, so equal letters need no lookup. Different ones, such as two digits,
-    // can still be of one kind.
-    return value[0] === other.value[0] || kindOfContent(value) === kindOfContent(other.value);
-  });
+function hasShape({ table, cells }: RowWrite, shape: Shape): boolean {
+  if (table !== shape.table || cells.length !== shape.fields.length) return false;
+  return cells.every(
+    ({ field, value }, at) => field === shape.fields[at] && kindOfContent(value) === shape.kinds[at],
+  );
 }
 
-function shapeOf(row: RowWrite): Shape {
-  const { table, cells } = row;
+function shapeOf({ table, cells }: RowWrite): Shape {
+  const fields = cells.map(({ field }) => field);
+  const kinds = cells.map(({ value }) => kindOfContent(value));
   const names = cells.map((cell) => utf8(cellName(cell)));
   const order = [...names.keys()].sort((a, b) => compareBytes(names[a]!, names[b]!));
+  const counts = fields.map((field, at) => countKey(table, field, kinds[at]!));
   return {
-    sample: row,
+    table,
+    fields,
+    kinds,
     order,
     names: [utf8(EXISTENCE), utf8(BIRTH), ...order.map((at) => names[at]!)],
-    counts: [
-      countKey(table, "id", "string"),
-      ...cells.map(({ field, value }) => countKey(table, field, kindOfContent(value))),
-    ],
+    entries: { counts: [countKey(table, "id", "string"), ...counts], files: [] },
   };
 }

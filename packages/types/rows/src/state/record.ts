@@ -21,18 +21,10 @@
  * and create no objects for cells.
  */
 import type { Head, Row } from "@lattice/kvstore/internal";
-import {
-  equalBytes,
-  ID_BYTES,
-  newBytes,
-  PUBKEY_BYTES,
-  utf8,
-  type IntentionId,
-  type PubKey,
-} from "@lattice/model";
+import { equalBytes, ID_BYTES, newBytes, PUBKEY_BYTES, type IntentionId, type PubKey } from "@lattice/model";
 import { damagedState } from "@lattice/store";
-import { RECORD_CELL_COUNT_MAX } from "../limits.ts";
-import { byteCount, decodeUtf8 } from "../utf8.ts";
+import { RECORD_CELL_COUNT_MAX, RECORD_VALUE_BYTES_MAX } from "../limits.ts";
+import { decodeUtf8, writeUtf8 } from "../utf8.ts";
 import { kindOfContent } from "./content.ts";
 
 export interface RecordCell {
@@ -126,24 +118,24 @@ function flagsOf(row: Row | undefined): number {
   return (row.winner.value ? HAS_VALUE : 0) | (row.loserCount ? HAS_LOSERS : 0);
 }
 
+const CELL_BYTES_MAX = NAME_LENGTH_BYTES + 0xff + VALUE_OFFSET + RECORD_VALUE_BYTES_MAX;
+/** The largest result of `encodeNewRecord` fits. It is created on first use. */
+let newRecordBuffer: Uint8Array | undefined;
+
 /**
  * A faster `encodeRecord` for imports, which gives the same bytes. All cells must have a small value from one write,
  * and no losers. `names` must be sorted, and `contents` has the value for each.
+ *
+ * The next call overwrites the result. A table copies what it stores, so new memory for each row would only be garbage.
  */
 export function encodeNewRecord(
   { id, author }: Pick<Head, "id" | "author">,
   names: readonly Uint8Array[],
   contents: readonly string[],
 ): Uint8Array {
-  const valueLengths = contents.map(byteCount);
   const cellsAt = WRITES_AT + WRITE_BYTES;
-  const length = names.reduce(
-    (sum, name, cell) => sum + NAME_LENGTH_BYTES + name.length + VALUE_OFFSET + valueLengths[cell]!,
-    cellsAt,
-  );
-
-  // New bytes are zeros, so `hasElements` is false already.
-  const out = newBytes(length);
+  // Nothing writes the byte `hasElements`, so it stays false.
+  const out = (newRecordBuffer ??= new Uint8Array(cellsAt + RECORD_CELL_COUNT_MAX * CELL_BYTES_MAX));
   out[WRITE_COUNT_AT] = 1;
   out[CELL_COUNT_AT] = names.length;
   out.set(id, WRITES_AT);
@@ -152,23 +144,18 @@ export function encodeNewRecord(
   let at = cellsAt;
   for (let cell = 0; cell < names.length; cell++) {
     const name = names[cell]!;
-    const content = contents[cell]!;
-    const valueLength = valueLengths[cell]!;
     out[at++] = name.length;
-    out.set(name, at);
-    at += name.length;
+    // For short names, a loop is faster than `set`.
+    for (let index = 0; index < name.length; index++) out[at++] = name[index]!;
+
+    const valueLength = writeUtf8(contents[cell]!, out, at + VALUE_OFFSET);
     out[at++] = HAS_VALUE;
     out[at++] = 0; // The index of the only write.
     out[at++] = valueLength >> 8;
     out[at++] = valueLength;
-
-    // Copying ASCII letter by letter saves an array for its encoding.
-    const isAscii = valueLength === content.length;
-    if (isAscii) for (let unit = 0; unit < valueLength; unit++) out[at + unit] = content.charCodeAt(unit);
-    else out.set(utf8(content), at);
     at += valueLength;
   }
-  return out;
+  return out.subarray(0, at);
 }
 
 /** The names, ids and values in the result are views of `bytes`. Throws `corrupt` if they are not a record. */
@@ -240,7 +227,7 @@ const KIND_CODE_BY_BYTE = KIND_BY_BYTE.map((kind) => KIND_BY_BYTE.indexOf(kind))
 const NO_VALUE_CODE = 0xff;
 
 /**
- * Returns a text that is equal for records with the same names and kinds of values, so that a rebuild of the indexes
+ * Returns a text that is equal for records with the same names and kinds of values, so that the indexes
  * can count such rows without decoding each. Undefined if the record is invalid, or if its row may have more than the
  * record shows: sets, losers, or cells that are loose or not listed.
  */
