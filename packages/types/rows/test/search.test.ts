@@ -1,6 +1,6 @@
 /** What a query finds, and how little it reads for that. `select.property.test.ts` compares random queries with the plain rules. */
 import { Caches, type Cache, type StateRange, type StateReader } from "@lattice/store";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import type { Json, rowsV1 } from "../src/index.ts";
 import {
   CHOICE_COUNT_MAX,
@@ -10,7 +10,7 @@ import {
   INDEXED_UNIT_COUNT_MAX,
   ORDER_COUNT_MAX,
 } from "../src/limits.ts";
-import { isExact, keyOf } from "../src/select/column.ts";
+import { Column, isExact, keyOf } from "../src/select/column.ts";
 import { countRows, selectRows } from "../src/select/select.ts";
 import { selectionOf } from "../src/select/selection.ts";
 import { kindOf, kindOfContent } from "../src/state/content.ts";
@@ -443,4 +443,66 @@ test("a query needs only a valid table", () => {
     defaults: new Map(),
   });
   expect(() => selectionOf({ table: "" })).toThrow("table");
+});
+
+describe("a query for few rows of a new column", () => {
+  const COUNT = 1500;
+  const mixed = (n: number): number => (n * 611) % COUNT;
+  const fieldsOf = (n: number): object => ({
+    n: mixed(n),
+    odd: n % 2,
+    tied: mixed(n) >> 3,
+    long: `${String(mixed(n) >> 2).padStart(3, "0")}${LONG}${n % 3}`,
+    word: `${n % 2 === 0 ? "a" : "B"}${mixed(n)}`,
+    ...(mixed(n) > 9 && { most: n % 2 === 0 ? n : `${n}` }),
+  });
+  const unchanged = tableOf(COUNT, fieldsOf);
+
+  test("sorts only the head at each end, once", async () => {
+    const { ids } = readerOf(await unchanged);
+    using sortSome = vi.spyOn(Column.prototype, "sortSome");
+    for (const orderBy of ["n", "-n", "n", "-n"]) await ids({ orderBy, limit: 5 });
+    expect(sortSome).not.toHaveBeenCalled();
+  });
+
+  test.each(["n", "-n", "odd", "tied", "-tied", "tied -n", "long", "-long", "most", "-most", "word\x1fen"])(
+    "finds the rows of the whole order by %j, also beyond the head",
+    async (orderBy) => {
+      const ann = await unchanged;
+      const where = { odd: { not: 1 } };
+      const expected = await readerOf(ann).ids({ orderBy, where }, 100);
+      expect(await readerOf(ann).ids({ orderBy, where, limit: 5 }, 100)).toBe(expected);
+    },
+  );
+
+  test.each([3, 100])("continues after a cursor at row %i", async (n) => {
+    const ann = await unchanged;
+    const query = { orderBy: "n", after: { n, id: "" } };
+    expect(await readerOf(ann).ids({ ...query, limit: 5 }, 50)).toBe(await readerOf(ann).ids(query, 50));
+  });
+
+  test("sees later writes, and a search that began before them finds each other row once", async () => {
+    const ann = await tableOf(COUNT, fieldsOf);
+    const expected = (await readerOf(ann).ids({ orderBy: "n" })).split(" ");
+    const moved = expected[500]!;
+    let later: string | undefined;
+    const { ids } = readerOf(ann, async () => {
+      if (later !== undefined || sortSome.mock.calls.length === 0) return;
+      later = "";
+      await write(ann, { id: moved, fields: { n: -1 } }, { kind: INSERT, id: "new", fields: { n: 900.5 } });
+      later = await ids({ orderBy: "n", limit: 2 });
+    });
+    using sortSome = vi.spyOn(Column.prototype, "sortSome");
+    const found = (await ids({ orderBy: "n", limit: 5 }, Infinity)).split(" ");
+    expect(later).toBe(`${moved} ${expected[0]}`);
+    expect(found.filter((id) => id !== moved)).toEqual(expected.filter((id) => id !== moved));
+  });
+
+  test("does not use a head from before a write", async () => {
+    const ann = await tableOf(COUNT, fieldsOf);
+    const { ids } = readerOf(ann);
+    await ids({ orderBy: "n", limit: 1 });
+    await write(ann, { id: "77", fields: { n: -1 } });
+    expect(await ids({ orderBy: "n", limit: 1 })).toBe("77");
+  });
 });

@@ -12,7 +12,8 @@
  * A column for an order by a language sorts texts by its rules, and keeps as much of them as those compare. It serves
  * only that order, and no condition.
  *
- * The table's index fills in the keys. Sorting is done on demand, in steps between which a search can pause.
+ * The table's index fills in the keys. Sorting is done on demand, in steps between which a search can pause. A
+ * query for few rows first sorts only the *head* of the order; see column-head.ts.
  */
 import { partitionPoint } from "@lattice/model/internal/partition-point";
 import type { StateRange } from "@lattice/store";
@@ -21,9 +22,10 @@ import type { OrderTerm } from "../order-term.ts";
 import { compareValues, type Condition, type Json, type Operators } from "../query.ts";
 import { valuesOf, type ScannedRow } from "../state/scan.ts";
 import type { StoredRow } from "../state/stored-row.ts";
+import { HEAD_PART, headOf, type ColumnHead } from "./column-head.ts";
 import type { IdList } from "./id-list.ts";
 import { orderOf, rankKeys, type RankedKeys } from "./ranked-keys.ts";
-import { pick, type Work } from "./sorted-places.ts";
+import { pick, type Compare, type Work } from "./sorted-places.ts";
 
 /** Positions in the order of a column, from `from` up to, but without, `to`. */
 export interface Interval {
@@ -38,6 +40,12 @@ export interface ColumnOptions {
   readonly compareTexts?: OrderTerm["compareTexts"];
   readonly ids: IdList;
   readonly unread: StateRange;
+}
+
+/** What a query needs of an order. */
+export interface OrderNeed {
+  readonly isReversed: boolean;
+  readonly limit: number;
 }
 
 /** The key of any object, and of an array that is too large to keep. `isExact` recognizes it by its identity. */
@@ -99,6 +107,13 @@ export class Column {
   order: Int32Array = new Int32Array();
   /** While it is in progress. */
   #firstSort: Work<Int32Array> | undefined;
+  /**
+   * By `isReversed`, while the order is not sorted. Each end gets only one head, or "none" if that would be too large. If it
+   * does not serve a search, the whole order is sorted.
+   */
+  readonly #heads = new Map<boolean, ColumnHead | "none">();
+  /** Those that are in progress, likewise. */
+  readonly #headSorts = new Map<boolean, Work<ColumnHead | undefined>>();
 
   constructor(options: ColumnOptions) {
     this.field = options.field;
@@ -115,8 +130,13 @@ export class Column {
     const values = saved.values.map((key) => this.keyOf(key));
     this.keys = pick(values, codes);
     this.unread = undefined;
+    this.takeOrder({ values, codes });
+  }
+
+  /** Sorts the first slots, whose ids must rise, by the ranks of their keys as they are saved. */
+  takeOrder(ranked: RankedKeys): void {
     // The rules of a language differ between engines, so its order is never saved.
-    if (this.#compareTexts === undefined) this.order = orderOf({ values, codes }, compareValues);
+    if (this.#compareTexts === undefined) this.#setFirstOrder(orderOf(ranked, compareValues));
   }
 
   /** A stored null is a value, so only a missing field gets the fallback. */
@@ -157,17 +177,46 @@ export class Column {
    * `risingCount` slots must have rising ids, as they do after a scan.
    */
   sortSome(risingCount: number): number {
-    // A slot has no key if its row changed or was deleted before this column was filled. It gets null, only so that it
-    // can be sorted. Searches skip such a slot.
-    while (this.keys.length < this.#ids.length) this.keys.push(null);
+    this.#fillMissingKeys();
     if (this.order.length > 0 || risingCount === 0) return this.#mergeSome();
 
     this.#firstSort ??= this.#sortFirst(risingCount);
     const step = this.#firstSort.next();
     if (step.done !== true) return step.value / ITEMS_PER_SLOT;
-    this.order = step.value;
-    this.#firstSort = undefined;
+    this.#setFirstOrder(step.value);
     return this.order.length / ITEMS_PER_SLOT;
+  }
+
+  /** Like `sortSome`, but it also returns 0 once there is a `headAt` the query's end, which will probably be enough. */
+  sortSomeFor({ isReversed, limit }: OrderNeed, risingCount: number): number {
+    const slotCount = this.#ids.length;
+    // The size of a head is only an estimate, so the limit must be well below it.
+    const isHeadEnough = 2 * limit <= slotCount * HEAD_PART;
+    if (!isHeadEnough || this.order.length > 0) return this.sortSome(risingCount);
+    if (this.#heads.has(isReversed)) return this.headAt(isReversed) ? 0 : this.sortSome(risingCount);
+
+    this.#fillMissingKeys();
+    const compareSlots = this.#compare.bind(this);
+    const work =
+      this.#headSorts.get(isReversed) ??
+      headOf(this.keys, { isReversed, slotCount, compareKeys: this.#keyComparer, compareSlots });
+    this.#headSorts.set(isReversed, work);
+    const step = work.next();
+    if (step.done !== true) return step.value / ITEMS_PER_SLOT;
+    this.#headSorts.delete(isReversed);
+    this.#heads.set(isReversed, step.value ?? "none");
+    return 1;
+  }
+
+  /** Undefined unless that end has a head which knows all slots. */
+  headAt(isReversed: boolean): ColumnHead | undefined {
+    const head = this.#heads.get(isReversed);
+    return head !== "none" && head?.slotCount === this.#ids.length ? head : undefined;
+  }
+
+  /** Whether a search has put off the sort of the whole order. */
+  get isSortPostponed(): boolean {
+    return this.#heads.size > 0;
   }
 
   /**
@@ -209,10 +258,30 @@ export class Column {
     return { from, to: firstWhere(this.order, (slot) => sideOf(slot) > 0, from) };
   }
 
+  /**
+   * A slot has no key if its row changed or was deleted before this column was filled. It gets null, only so that it can
+   * be sorted. Searches skip such a slot.
+   */
+  #fillMissingKeys(): void {
+    while (this.keys.length < this.#ids.length) this.keys.push(null);
+  }
+
+  /** `rankKeys` recognizes `compareValues`, for which it has a faster way. */
+  get #keyComparer(): Compare<Json> {
+    return this.#compareTexts ? this.compareKeys.bind(this) : compareValues;
+  }
+
   /** These slots are in the order of their ids already, so only their keys need comparing. */
   *#sortFirst(count: number): Work<Int32Array> {
-    const compare = this.#compareTexts ? this.compareKeys.bind(this) : compareValues;
+    const compare = this.#keyComparer;
     return orderOf(yield* rankKeys(this.keys.slice(0, count), compare), compare);
+  }
+
+  #setFirstOrder(order: Int32Array): void {
+    this.order = order;
+    this.#firstSort = undefined;
+    this.#heads.clear();
+    this.#headSorts.clear();
   }
 
   /** Merges some of the slots that the order lacks into it, and returns their number. */

@@ -8,7 +8,8 @@
  * of that order.
  *
  * There are two plans for a list. If few rows meet one narrow condition, it sorts those. Otherwise it walks along the
- * order of the first field in `orderBy`, and sorts only the rows that have equal keys there.
+ * order of the first field in `orderBy`, and sorts only the rows that have equal keys there. A new column may
+ * have only the *head* of its order. The search then sorts the rest when the walk gets there.
  *
  * The generators yield undefined when it is time for a pause. Writes can happen then, but they change no key: the slot
  * of a changed or deleted row *ends*, and a changed row gets a new one. So a search goes on with the slots and orders
@@ -26,6 +27,7 @@ import {
   type Json,
 } from "../query.ts";
 import { StoredRow } from "../state/stored-row.ts";
+import type { ColumnHead } from "./column-head.ts";
 import { isExact, isNarrow, keyOf, type Column, type Interval } from "./column.ts";
 import { inOrder } from "./in-order.ts";
 import { orderedField, readerOf, type Selection } from "./selection.ts";
@@ -72,6 +74,8 @@ const BUILD_COUNT_MAX = 2;
  */
 const LIMIT_PART_MAX = 1 / 32;
 
+const EVERYWHERE: Interval = { from: 0, to: Infinity };
+
 const TEXT_OPERATORS = ["contains", "search", "words"];
 
 /**
@@ -108,6 +112,7 @@ export function* indexedSearch(
   // The other columns are only looked up by slot, so they need no order.
   const narrowFields = conditions.filter(([, condition]) => isNarrow(condition)).map(([field]) => field);
   const firstTerm = isOrdered ? orderTermOf(selection.orderBy[0]!) : undefined;
+  const orderNeed = { isReversed: firstTerm?.isReversed === true, limit: selection.limit };
   const fallbackOf = (field: string): Json => selection.defaults.get(field) ?? null;
 
   // A dropped column comes back as a new object, so the size of this set counts the builds.
@@ -118,15 +123,17 @@ export function* indexedSearch(
     const columns = new Map(neededFields.map((field) => [field, index.column(field, fallbackOf(field))]));
     const orderColumn = firstTerm && index.column(firstTerm.field, fallbackOf(firstTerm.field), firstTerm);
     const narrowColumns = narrowFields.map((field) => columns.get(field)!);
-    const sortedColumns = orderColumn ? [orderColumn, ...narrowColumns] : narrowColumns;
-    const allColumns = [...new Set([...columns.values(), ...sortedColumns])];
+    const allColumns = [...new Set(orderColumn ? [...columns.values(), orderColumn] : columns.values())];
     for (const column of allColumns) startedColumns.add(column);
     if (startedColumns.size > allColumns.length * BUILD_COUNT_MAX) return undefined;
 
     let cost: number;
     do {
       // Each returns 0 if it has nothing left to do, so all columns are filled before one is sorted.
-      cost = index.fillSome(allColumns) || sortSome(index, sortedColumns);
+      cost =
+        index.fillSome(allColumns) ||
+        sortSome(index, narrowColumns) ||
+        (orderColumn?.sortSomeFor(orderNeed, index.slots.sortedCount) ?? 0) * SORT_COST;
       if (cost === 0) return new IndexedSearch({ context, selection, turn, index, columns, orderColumn });
     } while (!turn.isOverAfter(cost));
     yield;
@@ -238,14 +245,28 @@ class IndexedSearch {
     if (smallest !== undefined && smallest.column !== column && this.#isCheaperToSort(sizeOf(smallest)))
       return this.#sorted(smallest);
 
-    // The walk leaves out what a narrow condition on its own column excludes, and what earlier pages have had.
+    const head = column.order.length < this.#slotCount ? column.headAt(this.#isReversed) : undefined;
+    return head === undefined ? this.#walkOrder(column, EVERYWHERE) : this.#walkFromHead(column, head);
+  }
+
+  *#walkFromHead(column: Column, { order, lastKey }: ColumnHead): Steps<FieldReader> {
+    const { index, turn } = this.#options;
+    yield* this.#walk({ column, order, intervals: [{ from: 0, to: order.length }] });
+
+    while (column.order.length < this.#slotCount) if (turn.isOverAfter(sortSome(index, [column]))) yield;
+    const { from, to } = column.intervalOf(lastKey);
+    yield* this.#walkOrder(column, this.#isReversed ? { from: 0, to: from } : { from: to, to: Infinity });
+  }
+
+  /** The walk also leaves out what a narrow condition on its own column excludes, and what earlier pages have had. */
+  #walkOrder(column: Column, within: Interval): Steps<FieldReader> {
     const { order } = column;
     const ownPart = this.#narrowParts.find((each) => each.column === column);
     const allowed = ownPart?.intervals ?? [{ from: 0, to: order.length }];
     const rest = this.#intervalAfterCursor(column);
     const intervals = allowed.map(({ from, to }) => ({
-      from: Math.max(from, rest.from),
-      to: Math.min(to, rest.to),
+      from: Math.max(from, rest.from, within.from),
+      to: Math.min(to, rest.to, within.to),
     }));
     return this.#walk({ column, order, intervals });
   }
@@ -308,7 +329,7 @@ class IndexedSearch {
    */
   #intervalAfterCursor(column: Column): Interval {
     const { after } = this.#options.selection;
-    if (after === undefined) return { from: 0, to: Infinity };
+    if (after === undefined) return EVERYWHERE;
     const key = column.keyOf(after(column.field) ?? null);
     const id = this.#isOrderedById(column, key) ? (after("id") as string) : undefined;
     const { from, to } = column.intervalOf(key, id);
@@ -319,6 +340,8 @@ class IndexedSearch {
    * Whether a slot was current at the start, meets the indexed conditions, and is not hidden by a deleted parent row.
    */
   #passes(slot: number): boolean {
+    // An order that was sorted after the start can have later slots.
+    if (slot >= this.#slotCount) return false;
     if (!this.#options.index.slots.wasCurrent(slot, this.#endedCount)) return false;
     for (const filter of this.#filters) if (!filter.holds(this.#valueOf(filter.column, slot))) return false;
     return this.#options.selection.hidden?.has(this.#options.index.slots.ids.at(slot)) !== true;

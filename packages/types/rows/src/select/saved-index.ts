@@ -7,8 +7,9 @@
  */
 import type { SavedParts } from "@lattice/store";
 import { INDEX_COUNT_MAX } from "../limits.ts";
-import { compareValues, type Json } from "../query.ts";
+import { compareValues } from "../query.ts";
 import { decodeColumn, encodeColumn } from "./column-part.ts";
+import type { Column } from "./column.ts";
 import { encodeIds, IdList } from "./id-list.ts";
 import { rankKeys, type RankedKeys } from "./ranked-keys.ts";
 import type { Slots } from "./slots.ts";
@@ -74,6 +75,11 @@ export class SavedIndex {
     return this.changed.size > DROP_FACTOR * this.#changedCountMax;
   }
 
+  /** Whether the number of each saved row is its slot. */
+  get #hasFirstSlots(): boolean {
+    return this.#slots?.every((slot, row) => slot === row) ?? true;
+  }
+
   get #changedCountMax(): number {
     return CHANGED_COUNT_BASE + this.#rowCount * CHANGED_PART_MAX;
   }
@@ -101,13 +107,16 @@ export class SavedIndex {
     return { values: Array.from(codes, (row) => ids.at(row)), codes };
   }
 
-  /** Takes the key of each slot. The order that it saves is the plain one, never that of a language. */
-  *saveColumn(name: string, keys: readonly Json[]): Work<void> {
+  /** The order that it saves is the plain one, never that of a language. */
+  *saveColumn(name: string, column: Column): Work<void> {
     if (this.#partByColumn.has(name)) return;
+    const { keys } = column;
     const own = this.#slots === undefined ? keys.slice(0, this.#rowCount) : pick(keys, this.#slots);
     // A column ends early if its last rows were deleted before it was filled.
     while (own.length < this.#rowCount) own.push(null);
     const ranked = yield* rankKeys(own, compareValues);
+    // The keys are sorted now, so no later search needs to wait for that.
+    if (column.isSortPostponed && this.#hasFirstSlots) column.takeOrder(ranked);
     const steps = this.#parts.putCompressed(encodeColumn(ranked));
     let step = steps.next();
     for (; step.done !== true; step = steps.next()) yield ITEMS_PER_STEP;

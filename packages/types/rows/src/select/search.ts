@@ -19,7 +19,7 @@ import { INDEXED_CHECK_COUNT_MAX } from "../limits.ts";
 import { idProblem } from "../names.ts";
 import { orderTermOf } from "../order-term.ts";
 import { compareRows, matches, type FieldReader } from "../query.ts";
-import { kindsOf, rowCount, WIDE_IDS } from "../state/catalog.ts";
+import { hasWideIds, rowCount } from "../state/catalog.ts";
 import { rangeUnder, rowKey } from "../state/keys.ts";
 import { scanBatch, type Batch } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
@@ -183,7 +183,7 @@ export class Search {
     return (
       this.#isOrderedById &&
       indexedConditions(this.#selection).length === 0 &&
-      kindsOf(this.#context.read, table, WIDE_IDS).size === 0
+      !hasWideIds(this.#context.read, table)
     );
   }
 

@@ -70,16 +70,16 @@ export class Slots {
 
   /**
    * Takes the first and last of `count` rows with rising ids. If there are just as many slots from one to the other, and
-   * all are current, it returns those.
+   * all are current, it returns the first.
    */
-  findRun(firstId: string, lastId: string, count: number): number[] | undefined {
+  findRun(firstId: string, lastId: string, count: number): number | undefined {
     const from = this.#findSorted(firstId);
     if (from === undefined || from + count > this.#sortedCount) return undefined;
-    const run: number[] = [];
-    for (let slot = from; slot < from + count && this.#endedAt[slot] === NOT_ENDED; slot++) run.push(slot);
-    if (run.length < count || this.ids.at(from + count - 1) !== lastId) return undefined;
+    const hasEnded =
+      this.#endedCount > 0 && this.#endedAt.slice(from, from + count).some((at) => at !== NOT_ENDED);
+    if (hasEnded || this.ids.at(from + count - 1) !== lastId) return undefined;
     this.#next = from + count;
-    return run;
+    return from;
   }
 
   /** Requires a row without a current slot. */

@@ -9,10 +9,10 @@
  * So a search that has paused still sees the keys from its start.
  */
 import type { SavedParts, StateReader } from "@lattice/store";
-import { INDEX_COUNT_MAX } from "../limits.ts";
+import { INDEX_COUNT_MAX, TURN_COST_MAX } from "../limits.ts";
 import type { OrderTerm } from "../order-term.ts";
 import type { Json } from "../query.ts";
-import { kindsOf, WIDE_IDS } from "../state/catalog.ts";
+import { hasWideIds } from "../state/catalog.ts";
 import { rangeUnder } from "../state/keys.ts";
 import { idsOf, scanBatch, type ScannedRow } from "../state/scan.ts";
 import { StoredRow } from "../state/stored-row.ts";
@@ -102,7 +102,7 @@ export class TableIndex {
     // A query reorders the map.
     for (const [name, column] of Array.from(this.#columns))
       if (column.unread === undefined && column.field !== "id" && this.#saved)
-        yield* this.#saved.saveColumn(name, column.keys);
+        yield* this.#saved.saveColumn(name, column);
   }
 
   *#saveIds(parts: SavedParts): Work<void> {
@@ -147,7 +147,9 @@ export class TableIndex {
     // batch. They have no `gt` yet, or the very same array from their last batch, so `===` is enough.
     const filled = columns.filter(({ unread }) => unread !== undefined && unread.gt === range.gt);
 
-    const batch = scanBatch(this.#read, range);
+    // Each column adds half the cost of the scan. Opening a range is slow, so a batch may take half of a turn.
+    const costFactor = 1 + filled.length / 2;
+    const batch = scanBatch(this.#read, range, TURN_COST_MAX / 2 / costFactor);
     const rows = batch.rows.filter((row) => row.exists);
     const slots = this.#slotsOf(rows);
     for (const column of filled) {
@@ -155,8 +157,8 @@ export class TableIndex {
       column.unread = batch.rest;
     }
 
-    // Each column adds half the cost of the scan. The 1 keeps an empty batch from looking like the end of all work.
-    return 1 + batch.cost * (1 + filled.length / 2);
+    // The 1 keeps an empty batch from looking like the end of all work.
+    return 1 + batch.cost * costFactor;
   }
 
   /** A row has a slot already if another column was filled before, or if it was read as a touched row. */
@@ -164,8 +166,8 @@ export class TableIndex {
     if (rows.length === 0) return [];
     // No row is touched, so each current slot is a row that exists. Then two ids are enough to match a whole batch,
     // unless wide ids give it another order than the slots.
-    const run = this.slots.findRun(rows[0]!.id, rows.at(-1)!.id, rows.length);
-    if (run !== undefined && kindsOf(this.#read, this.#table, WIDE_IDS).size === 0) return run;
+    const from = this.slots.findRun(rows[0]!.id, rows.at(-1)!.id, rows.length);
+    if (from !== undefined && !hasWideIds(this.#read, this.#table)) return rows.map((_, at) => from + at);
     return idsOf(rows).map((id) => this.slots.find(id) ?? this.slots.add(id));
   }
 

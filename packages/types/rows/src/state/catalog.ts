@@ -43,6 +43,10 @@ export function rowCount(read: StateReader, table: string): number {
   return readSeqBe(read.table(COUNTS).get(utf8(countKey(table, "id", "string"))) ?? NO_BYTES);
 }
 
+export function hasWideIds(read: StateReader, table: string): boolean {
+  return read.table(COUNTS).has(utf8(countKey(table, WIDE_IDS, "string")));
+}
+
 /** Returns the number of rows for each kind that the field has. */
 export function kindsOf(read: StateReader, table: string, field: string): Map<string, number> {
   const range = rangeUnder(`${table}\0${field}`);

@@ -35,7 +35,7 @@ import {
 } from "./record.ts";
 import { StoredRow, timeOf } from "./stored-row.ts";
 
-/** A batch ends at this *cost*, an estimate of work. Each entry costs 1, and 1 more for each KiB. */
+/** By default, a batch ends at this *cost*, an estimate of work. Each entry costs 1, and 1 more for each KiB. */
 const BATCH_COST_MAX = 500;
 const EXISTENCE_NAME = utf8(EXISTENCE);
 const BIRTH_NAME = utf8(BIRTH);
@@ -65,19 +65,10 @@ export interface Batch {
 /**
  * Reads the first rows in a range. It keeps no iterator open, so the caller may pause or write before the next batch.
  */
-export function scanBatch(read: StateReader, range: StateRange): Batch {
+export function scanBatch(read: StateReader, range: StateRange, costMax: number = BATCH_COST_MAX): Batch {
   const batch = new ScannedBatch(withoutLenses(read));
-  for (const [key, value] of read.table(CELLS).range(range)) {
-    // All other entries are further cells of a row, such as fields. They only count as work.
-    if (isRecordKey(key)) batch.rows.push(new ScannedRow(batch, key, value));
-    else if (isExistenceKey(key)) batch.rows.push(new ScannedRow(batch, key));
-
-    batch.cost += 1 + (value.length >> 10);
-    if (batch.cost >= BATCH_COST_MAX) {
-      batch.rest = rangeAfter(range, key);
-      break;
-    }
-  }
+  const lastKey = batch.fill(read.table(CELLS).range(range), costMax);
+  batch.rest = lastKey && rangeAfter(range, lastKey);
   return batch;
 }
 
@@ -155,6 +146,25 @@ class ScannedBatch implements Batch {
 
   constructor(read: StateReader) {
     this.read = read;
+  }
+
+  /** Returns the last key that it has taken if the batch is full, and undefined if the entries have ended. */
+  fill(
+    entries: Iterable<readonly [key: Uint8Array, value: Uint8Array]>,
+    costMax: number,
+  ): Uint8Array | undefined {
+    for (const entry of entries) {
+      // Destructuring would make the engine compile a second iterator into this loop.
+      const key = entry[0];
+      const value = entry[1];
+      // All other entries are further cells of a row, such as fields. They only count as work.
+      if (isRecordKey(key)) this.rows.push(new ScannedRow(this, key, value));
+      else if (isExistenceKey(key)) this.rows.push(new ScannedRow(this, key));
+
+      this.cost += 1 + (value.length >> 10);
+      if (this.cost >= costMax) return key;
+    }
+    return undefined;
   }
 
   cellNameOf(field: string): Uint8Array {

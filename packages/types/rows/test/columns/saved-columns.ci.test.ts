@@ -38,6 +38,7 @@ import {
 } from "../../src/index.ts";
 import { INDEXED_UNIT_COUNT_MAX, RECORD_VALUE_BYTES_MAX } from "../../src/limits.ts";
 import { decodeColumn, encodeColumn } from "../../src/select/column-part.ts";
+import { Column } from "../../src/select/column.ts";
 import { encodeIds, IdList } from "../../src/select/id-list.ts";
 import { rankKeys } from "../../src/select/ranked-keys.ts";
 import { changeOf, DELETE, UPSERT, type Draft } from "../replicas.ts";
@@ -444,3 +445,13 @@ async function damage(directory: string, choice: number): Promise<void> {
     table(name).put(key, choice & 128 ? bytes.slice(0, at) : bytes.with(at, bytes[at]! ^ 1)),
   );
 }
+
+test("the save of a column also sorts it, if a query has sorted only its head", async () => {
+  await using app = await start(await withRows(1000));
+  await app.store.methods.list({ table: "t", orderBy: ["-n"], limit: 2 });
+  using takeOrder = vi.spyOn(Column.prototype, "takeOrder");
+  app.idle();
+  await app.flushed();
+  expect(takeOrder).toHaveBeenCalledOnce();
+  expect(await app.ids({ orderBy: ["n"] })).toEqual(Array.from({ length: 1000 }, (_, n) => `r${n}`));
+});

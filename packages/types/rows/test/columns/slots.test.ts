@@ -15,7 +15,7 @@ test.each([0, 1, 12, 23])("slots agree with a map while rows come and go, after 
     expect(asked.map((each) => slots.find(each))).toEqual(asked.map((each) => current.get(each)));
     const three = IDS.filter((each) => current.has(each)).slice(step % 7, (step % 7) + 3);
     const run = three.length === 3 ? slots.findRun(three[0]!, three[2]!, 3) : undefined;
-    if (run !== undefined) expect(run).toEqual(three.map((each) => current.get(each)));
+    if (run !== undefined) expect([run, run + 1, run + 2]).toEqual(three.map((each) => current.get(each)));
     expect(slots.endedCount).toBe(slots.ids.length - current.size);
   }
 });
