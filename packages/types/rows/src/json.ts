@@ -15,9 +15,10 @@ export type JsonObject = Readonly<Record<string, Json>>;
  *
  *   - a text without control characters, quotes, backslashes, or code units from the surrogates on
  *   - a whole number that is not negative, of up to 15 digits
+ *   - a number from 1 on with a fraction, of up to 15 digits; a double keeps that many, so no shorter text has its value
  *   - a boolean
  */
-const SIMPLE_VALUE = /^(?:"[ !#-[\]-\ud7ff]*"|0|[1-9]\d{0,14}|true|false)$/;
+const SIMPLE_VALUE = /^(?:"[ !#-[\]-\ud7ff]*"|0|[1-9]\d{0,14}|[1-9]\d{0,8}\.\d{0,5}[1-9]|true|false)$/;
 /**
  * The pattern is not tried on texts with more code units, because an engine may run out of stack if the `*` repeats
  * very often.

@@ -108,3 +108,14 @@ test("a plain value is canonical only if JSON would write it so", () => {
   const valid = ["0", "10", "9".repeat(15), "true", '""'];
   expect([...valid, "-0", "01", "9".repeat(16), "1\n", "true1", '"', ""].filter(isCanonical)).toEqual(valid);
 });
+
+test("a number with a fraction is canonical only if JSON would write it so", () => {
+  const digits = fc.string({ unit: fc.constantFrom(..."0001599"), maxLength: 11, size: "max" });
+  fc.assert(
+    fc.property(digits, digits, (whole, fraction) => {
+      const text = `${whole}.${fraction}`;
+      expect(isCanonical(text)).toBe(String(Number(text)) === text);
+    }),
+    { numRuns: 2000 },
+  );
+});
