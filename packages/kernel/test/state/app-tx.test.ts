@@ -44,7 +44,8 @@ test("a row that changes many times in a transaction is stored once", () => {
 test("a write after the transaction is refused", () => {
   const { transaction } = emptyState();
   transaction((tx) => tx.table(NAME).put(KEY, Uint8Array.of(0)));
-  const [unused, used] = [transaction((tx) => tx), transaction((tx) => tx.table(NAME))];
+  const unused = transaction((tx) => tx);
+  const used = transaction((tx) => tx.table(NAME));
   for (const table of [unused.table(NAME), used]) expect(() => table.put(KEY, KEY)).toThrow("invariant");
 });
 
