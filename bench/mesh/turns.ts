@@ -29,10 +29,10 @@ async function microsecondsPerWrite(directory: string, authorCount: number): Pro
   await using host = await WatchedDaemon.start(join(directory, "host"));
   await using guest = await WatchedDaemon.start(join(directory, "guest"));
   const { token } = await host.client.store.invite({ store: STORE });
-  await guest.peaks();
+  const beforeMs = guest.cpuMs.all;
   for await (const _step of guest.client.node.join({ token }));
-  const { all } = guest.cpuMs;
+  const ms = guest.cpuMs.all - beforeMs;
   const { projectedCount } = await guest.client.store.status({ store: STORE });
   if (projectedCount < WRITE_COUNT) throw new Error("some writes were not applied");
-  return Math.round((1000 * all) / WRITE_COUNT);
+  return Math.round((1000 * ms) / WRITE_COUNT);
 }

@@ -29,6 +29,11 @@ export async function grown(stage: Stage): Promise<void> {
 /** It fetches as many blocks of one author, and builds no state from them. */
 async function hypercoreMs(count: number): Promise<number> {
   installLibraries();
-  const figures = await runTurn("hypercore", { count, batchCount: 1, inFlightCount: 64, limitMs: 60_000 });
+  const figures = await runTurn("hypercore", {
+    count,
+    entriesPerWrite: 100,
+    writesInFlight: 1,
+    limitMs: 60_000,
+  });
   return figures.syncProcessorMs;
 }
