@@ -1,4 +1,4 @@
-/** Asks the type of a store which files its state and its cut writes refer to, once for each state. */
+/** Asks the type of a store which files its state and its cut writes refer to, once for each state of the tables that it reads. */
 import type { Store, State } from "@lattice/kernel";
 import { equalBytes, hlcToMs, isFileRef, type FileRef, type PubKey } from "@lattice/model";
 import { keyOf } from "./disk/chunk-list.ts";
@@ -15,13 +15,23 @@ const NONE: References = new Map();
 export function referencesOf(store: Store): () => References {
   let last = NONE;
   let lastDigest: Uint8Array = new Uint8Array();
+  /** The digests of the tables that `last` was read from; undefined if the state was incomplete. */
+  let sources: Map<string, Uint8Array> | undefined;
   return () => {
     const { state, gate, type } = store;
     if (state === undefined || !store.isOpen || gate.find("rebuilding")) return NONE;
     const digest = state.digest();
     if (equalBytes(digest, lastDigest)) return last;
-    const found = collect(type.files?.inState(state.tables) ?? []);
-    if (!isSame(found, last)) last = found;
+    const isUnchanged =
+      state.isComplete && sources?.entries().every(([name, sum]) => equalBytes(sum, state.digestOf(name)));
+    if (isUnchanged !== true) {
+      const names = new Set<string>();
+      const found = collect(type.files?.inState(watched(state.tables, names)) ?? []);
+      if (!isSame(found, last)) last = found;
+      sources = state.isComplete
+        ? new Map(names.values().map((name) => [name, state.digestOf(name)]))
+        : undefined;
+    }
     lastDigest = digest;
     return last;
   };
@@ -41,6 +51,24 @@ export function cutReferencesOf(store: Store, revocationsOf: RevocationsOf): () 
     if (!isSame(found, last)) last = found;
     lastVersion = version;
     return last;
+  };
+}
+
+/** Adds each table that is read to `names`. A type may open more tables than it reads. */
+function watched(tables: State["tables"], names: Set<string>): State["tables"] {
+  return {
+    table(name) {
+      const use = (): ReturnType<State["tables"]["table"]> => {
+        names.add(name);
+        return tables.table(name);
+      };
+      return {
+        get: (key) => use().get(key),
+        has: (key) => use().has(key),
+        range: (range) => use().range(range),
+        count: () => use().count(),
+      };
+    },
   };
 }
 
@@ -65,8 +93,9 @@ function collect(files: Iterable<NamedFile>): References {
   for (const { size, hash, name } of files) {
     const file = { size, hash: new Uint8Array(hash) };
     if (!isFileRef(file)) continue;
-    if (!found.has(keyOf(file))) found.set(keyOf(file), { file, names: [] });
-    if (name !== undefined) found.get(keyOf(file))!.names.push(new Uint8Array(name));
+    const key = keyOf(file);
+    if (!found.has(key)) found.set(key, { file, names: [] });
+    if (name !== undefined) found.get(key)!.names.push(new Uint8Array(name));
   }
   return found;
 }

@@ -229,6 +229,11 @@ export class State<Client = unknown> {
     return this.#replica.projection.tableSums();
   }
 
+  /** A digest of one of `tables`, which may be an index. It matches the rows while the state is complete. */
+  digestOf(table: string): Uint8Array {
+    return this.#replica.projection.appSum(table);
+  }
+
   /** Why a write of the store type has no effect; undefined if it has one. */
   poisonReason(id: IntentionId): string | undefined {
     return this.#replica.projection.poisonReason(id);

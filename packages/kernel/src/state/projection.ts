@@ -562,6 +562,11 @@ export class Projection {
     return this.#metadata.tableSums();
   }
 
+  /** The encoded sum of one of the store type's tables or indexes. */
+  appSum(name: string): Uint8Array {
+    return this.#metadata.sumOf(appTable(name)).encode();
+  }
+
   /** The sums of the indexes. They may differ between nodes, because some programs do not know the indexes. */
   indexSums(): TableSum[] {
     return this.#metadata.tableSums(indexTables(this.#type));
