@@ -9,6 +9,8 @@ export const ARRIVAL_WAIT_MS = 5_000;
 export const JOIN_CHILD_COUNT_MAX = 16;
 /** A wait for a confirmation dials missing members this often. */
 export const CONFIRM_ROUND_MS = 30_000;
+/** Waits for a confirmation that run at once in one store. Further callers share the next one. */
+export const SHARED_WAIT_RUN_COUNT_MAX = 4;
 /** The pause after a sync that has not brought everything. */
 export const SYNC_AGAIN_MS = 1_000;
 /** How long a status shows the warnings of a call that returns none. */

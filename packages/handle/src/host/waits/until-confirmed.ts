@@ -4,9 +4,20 @@ import { openedStore } from "../find-store.ts";
 import type { Host } from "../host.ts";
 import { assertMember } from "../members.ts";
 import { failedAmong } from "../store-status.ts";
+import { SharedWait } from "./shared-wait.ts";
+
+/** By the id of the store. */
+const waitsByHost = new WeakMap<Host, Map<string, SharedWait>>();
 
 /** Waits for a second copy of a store and its children. Unlike `StoreService.Wait`, it has no timeout. */
-export async function untilConfirmed(host: Host, id: string, signal: AbortSignal): Promise<void> {
+export function untilConfirmed(host: Host, id: string, signal: AbortSignal): Promise<void> {
+  const waits = waitsByHost.get(host) ?? new Map<string, SharedWait>();
+  const shared = waits.get(id) ?? new SharedWait((abandoned) => confirm(host, id, abandoned));
+  waitsByHost.set(host, waits.set(id, shared));
+  return shared.wait(signal);
+}
+
+async function confirm(host: Host, id: string, signal: AbortSignal): Promise<void> {
   const { node } = host;
   const shortfall = ({ length }: readonly unknown[]): number => Math.max(0, 2 - length);
   const round = { shortfall, timeoutMs: CONFIRM_ROUND_MS, signal };
