@@ -43,6 +43,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   sync: benchFirstSync,
   turns: benchTurns,
   files: benchFiles,
+  confirm: async () => await (await import("./confirm.ts")).benchConfirm(),
   scale: benchScale,
   search: benchSearch,
   history: benchHistory,
