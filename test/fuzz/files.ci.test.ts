@@ -7,6 +7,7 @@ import { fuzzRuns, mutateBytes } from "../../packages/proof/testkit/src/mutate-b
 it("a peer's request for a file is rejected, or is within the largest file and keeps its meaning", () => {
   const hash = sha256(utf8("content"));
   const samples = [
+    encodeRequest({ kind: "stamp" }),
     encodeRequest({ kind: "get", name: toHex(hash), bytes: 1000 }),
     encodeRequest({
       kind: "status",
@@ -20,8 +21,11 @@ it("a peer's request for a file is rejected, or is within the largest file and k
     fc.property(mutateBytes(samples), (bytes) => {
       const request = decodeRequest(bytes);
       if (request === undefined) return;
-      expect(request.kind === "get" ? request.bytes : request.file.size).toBeLessThanOrEqual(FILE_BYTES_MAX);
-      const again = request.kind === "get" ? request : { ...request, isOld: false };
+      if (request.kind !== "stamp")
+        expect(request.kind === "get" ? request.bytes : request.file.size).toBeLessThanOrEqual(
+          FILE_BYTES_MAX,
+        );
+      const again = request.kind === "status" ? { ...request, isOld: false } : request;
       expect(decodeRequest(encodeRequest(request))).toEqual(again);
     }),
     fuzzRuns(400),

@@ -2,7 +2,8 @@
 import type { FileRef } from "@lattice/model";
 import type { Blobs } from "./disk/blobs.ts";
 import { keyOf } from "./disk/chunk-list.ts";
-import type { Copies } from "./copies.ts";
+import type { Copies } from "./copies/copies.ts";
+import type { Stock } from "./copies/stock.ts";
 import type { Fetcher } from "./fetcher.ts";
 import type { Notes } from "./notes.ts";
 import type { Reference, StoreHost } from "./store-host.ts";
@@ -11,6 +12,7 @@ interface AuditOptions {
   readonly host: StoreHost;
   readonly blobs: Blobs;
   readonly notes: Notes;
+  readonly stock: Stock;
   readonly copies: Copies;
   readonly fetcher: Fetcher;
 }
@@ -37,13 +39,9 @@ export class Audit {
 
   /** The files that were complete here and now lack chunks. It does not read the chunks, so it misses damage in them. */
   async lost(): Promise<Reference[]> {
-    const { host, blobs, notes } = this.#options;
-    const lost: Reference[] = [];
-    for (const key of notes.held) {
-      const reference = host.references().get(key);
-      if (reference !== undefined && !(await blobs.isComplete(reference.file))) lost.push(reference);
-    }
-    return lost;
+    const { stock, notes } = this.#options;
+    const { references, complete } = await stock.list();
+    return [...notes.held].flatMap((key) => (complete.has(key) ? [] : (references.get(key) ?? [])));
   }
 
   /** Reads every chunk, and fetches again what is damaged. */
@@ -55,7 +53,7 @@ export class Audit {
     let intactCount = 0;
     for (const [key, reference] of host.references()) {
       const { file } = reference;
-      if (await blobs.isComplete(file)) notes.held.add(key);
+      if (await blobs.isComplete(file)) notes.noteHeld(key, true);
       let isIntact = await blobs.isComplete(file);
       for await (const isSound of blobs.reread(file)) {
         signal.throwIfAborted();

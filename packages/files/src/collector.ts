@@ -36,7 +36,7 @@ export class Collector {
 
   /** Must be called before a blob is stored. Its grace period starts again. */
   noteArrival(name: string): void {
-    this.#options.notes.unusedSinceMs.delete(name);
+    this.#options.notes.noteUnused(name, undefined);
     this.#schedule();
   }
 
@@ -56,7 +56,7 @@ export class Collector {
       if (count > 1) this.#uploaded.set(name, count - 1);
       if (count !== 1) continue;
       this.#uploaded.delete(name);
-      notes.unusedSinceMs.set(name, host.clock.now() - GRACE_MS);
+      notes.noteUnused(name, host.clock.now() - GRACE_MS);
     }
     await this.sweep();
   }
@@ -77,8 +77,7 @@ export class Collector {
     }
     const due = this.#mark(live, lostFile ? Math.max(graceMs, LOST_LIST_GRACE_MS) : graceMs);
     const freedBytes = this.#bytesOf(due);
-    for (const key of notes.holders.keys()) if (!references.has(key)) notes.holders.delete(key);
-    for (const key of notes.held) if (!references.has(key)) notes.held.delete(key);
+    notes.keepOnly(references);
     blobs.keepLists(references);
     if (notes.unusedSinceMs.size > 0) this.#schedule();
     else this.#timer.stop();
@@ -118,7 +117,8 @@ export class Collector {
       if (now - sinceMs >= graceMs && !this.#uploaded.has(name)) due.push(name);
       else marks.set(name, sinceMs);
     }
-    notes.unusedSinceMs = marks;
+    for (const name of [...notes.unusedSinceMs.keys(), ...marks.keys()])
+      notes.noteUnused(name, marks.get(name));
     return due;
   }
 

@@ -60,6 +60,6 @@ export class CutFiles {
   async noteHeld(blobs: Blobs): Promise<void> {
     if (blobs.isEmpty) return;
     for (const [key, { file }] of this.#host.cutReferences?.() ?? [])
-      if (!this.#notes.held.has(key) && (await blobs.isComplete(file))) this.#notes.held.add(key);
+      if (!this.#notes.held.has(key) && (await blobs.isComplete(file))) this.#notes.noteHeld(key, true);
   }
 }

@@ -10,7 +10,7 @@
 import { LatticeError, toHex, type FileRef } from "@lattice/model";
 import type { Blobs } from "./disk/blobs.ts";
 import { keyOf } from "./disk/chunk-list.ts";
-import type { Copies } from "./copies.ts";
+import type { Copies } from "./copies/copies.ts";
 import type { Notes } from "./notes.ts";
 import type { Reference, StoreHost } from "./store-host.ts";
 
@@ -35,9 +35,15 @@ export class Dropper {
   readonly #options: DropperOptions;
   /** The keys of the files of each running call. */
   readonly #running = new Set<ReadonlySet<string>>();
+  #version = 0;
 
   constructor(options: DropperOptions) {
     this.#options = options;
+  }
+
+  /** Grows whenever `isDropping` may change. */
+  get version(): number {
+    return this.#version;
   }
 
   isDropping(key: string): boolean {
@@ -64,6 +70,7 @@ export class Dropper {
     const chosen = [...host.references().values()].filter(isChosen);
     const keys = new Set(chosen.map(({ file }) => keyOf(file)));
     this.#running.add(keys);
+    this.#version += 1;
     const entrusted: Reference[] = [];
     try {
       entrusted.push(...(await this.entrusted()).filter(({ file }) => keys.has(keyOf(file))));
@@ -73,7 +80,7 @@ export class Dropper {
       // A refusal must come before the notes change.
       await this.#unsharedNames(gone);
       for (const key of gone) {
-        notes.held.delete(key);
+        notes.noteHeld(key, false);
         onDropped(key);
       }
       // A full disk must not keep the node from making room.
@@ -81,6 +88,7 @@ export class Dropper {
       return { count: entrusted.length - kept.length, freedBytes: await this.#remove(gone), kept };
     } finally {
       this.#running.delete(keys);
+      this.#version += 1;
       await copies.survey(filesOf(entrusted));
     }
   }

@@ -9,7 +9,7 @@ import {
   type PubKey,
 } from "@lattice/model";
 import type { Blobs } from "./disk/blobs.ts";
-import { decodeList, invalidFile, listOf, type BlobRef } from "./disk/chunk-list.ts";
+import { invalidFile, listOf, type BlobRef } from "./disk/chunk-list.ts";
 import { isUnavailable } from "./is-unavailable.ts";
 import { CONNECT_MS, WINDOW_COUNT } from "./limits.ts";
 import type { Peers } from "./wire/peers.ts";
@@ -103,7 +103,7 @@ export class Fetcher {
 
   async #chunksOf(file: FileRef, options: FetchOptions): Promise<readonly BlobRef[]> {
     const { bytes } = await this.#obtain(listOf(file), options);
-    return decodeList(bytes, file.size, this.#options.blobs.extraBytes);
+    return this.#options.blobs.noteList(file, bytes);
   }
 
   async *#obtainAll(

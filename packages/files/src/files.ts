@@ -8,6 +8,7 @@ import {
   type Clock,
   type FileRef,
   type PubKey,
+  type Random,
   type StoreId,
 } from "@lattice/model";
 import type { Channel, Transport } from "@lattice/net";
@@ -25,6 +26,7 @@ import type { Reference, FetchMode, StoreHost } from "./store-host.ts";
 /** The parts of a node that its files use. */
 export interface FilesHost {
   readonly clock: Clock;
+  readonly random: Random;
   readonly logged: StoreHost["logged"];
   readonly transport: Pick<Transport, "handle">;
   readonly catalog: {
@@ -168,6 +170,7 @@ export class NodeFiles {
     const { clock, catalog, membership, receipts, fetchModes, connector, reach, encryption } = this.#host;
     return {
       clock,
+      random: this.#host.random,
       logged: this.#host.logged,
       genesisHash: store.genesisHash,
       assertInPlace: () => store.assertInPlace(),

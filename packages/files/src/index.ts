@@ -1,4 +1,5 @@
 export type { BlobStorage } from "./disk/blob-storage.ts";
+export type { FileGroup } from "./copies/census.ts";
 export { isUnavailable } from "./is-unavailable.ts";
 export { NodeFiles, type Files, type FilesHost } from "./files.ts";
 export { joinNotes, splitNotes } from "./note-entries.ts";

@@ -7,6 +7,8 @@ export const PIECE_BYTES = 128 << 10;
 export const WINDOW_COUNT = 8;
 /** New chunks of one store that are encrypted, hashed and written at once, however many uploads run. */
 export const ADDING_COUNT_MAX = 3;
+/** Small files that are fetched at once. */
+export const BATCH_FILE_COUNT_MAX = 32;
 /** Files whose status is asked of one peer at once. */
 export const STATUS_WINDOW_COUNT = 64;
 /** Channels that one peer is served on at once. Each serves one store, and holds a chunk in memory. */
@@ -23,8 +25,13 @@ export const SERVE_IDLE_MS = MINUTE_MS;
 export const CONNECT_MS = 5_000;
 /** How long a listing waits for members to say what they hold. */
 export const SURVEY_MS = 2_000;
-/** Interval at which a member that was asked to keep a file is asked for its progress. */
+/** Interval at which a member that was asked to keep a file is asked for its progress. It grows from the first to the second. */
+export const POLL_MS_MIN = 10;
 export const POLL_MS = 200;
+
+/** Two changes of a directory within this time may get the same date. The second is for dates in whole seconds. */
+export const DIRECTORY_TICK_MS = 50;
+export const COARSE_DIRECTORY_TICK_MS = 2_000;
 
 /** A blob counts as damaged or missing after this many bad reads in a row. */
 export const READ_ATTEMPT_COUNT = 2;

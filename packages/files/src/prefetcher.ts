@@ -3,8 +3,10 @@
  * to keep and those that it has lost. It stops before the disk is full; see `RESERVE_SHARE`.
  */
 import { LatticeError, reasonOf, type FileRef, type Reason } from "@lattice/model";
+import { batchesOf } from "./disk/batches.ts";
 import type { Blobs } from "./disk/blobs.ts";
 import { keyOf } from "./disk/chunk-list.ts";
+import type { Stock } from "./copies/stock.ts";
 import type { Fetcher } from "./fetcher.ts";
 import { RETRY_MS_MAX, RETRY_MS_MIN } from "./limits.ts";
 import type { Notes } from "./notes.ts";
@@ -16,6 +18,7 @@ interface PrefetcherOptions {
   readonly host: StoreHost;
   readonly blobs: Blobs;
   readonly notes: Notes;
+  readonly stock: Stock;
   readonly fetcher: Fetcher;
   readonly tasks: Tasks;
   readonly closing: AbortSignal;
@@ -83,26 +86,43 @@ export class Prefetcher {
   }
 
   async #fetchWanted(): Promise<void> {
-    const { host, blobs, notes, fetcher, closing } = this.#options;
-    const isWanted = (key: string): boolean =>
-      host.fetchMode() === "always" || this.#asked.has(key) || notes.held.has(key);
+    const { host, notes, stock } = this.#options;
     if (host.isWithdrawn() || (host.fetchMode() !== "always" && this.#asked.size + notes.held.size === 0))
       return;
+    // If a list cannot be read, the fetch of that file reports it, and the others go on.
+    const { complete } = await stock.list().catch(() => ({ complete: new Set<string>() }));
+    for (const key of this.#asked) if (complete.has(key)) this.#asked.delete(key);
+    const wanted = host
+      .references()
+      .entries()
+      .filter(([key]) => !complete.has(key) && !this.#failed.has(key) && this.#isWanted(key))
+      .map(([, reference]) => reference);
     let hasFailed = false;
-    for (const [key, { file }] of host.references()) {
-      if (this.#failed.has(key) || !isWanted(key)) continue;
-      try {
-        if (!(await blobs.isComplete(file)) && host.references().has(key) && isWanted(key))
-          await fetcher.fetch(file, { signal: closing, isPassive: true, keepsReserve: true });
-        this.#asked.delete(key);
-      } catch (error) {
-        const { code } = LatticeError.from(error);
-        if (code === "disk-full" || code === "failed-precondition") this.problem = reasonOf(error);
-        if (code === "disk-full" && this.#asked.delete(key)) this.#declined.add(key);
-        this.#failed.add(key);
-        hasFailed = true;
-      }
-    }
+    for (const batch of batchesOf(wanted))
+      if ((await Promise.all(batch.map(({ file }) => this.#fetch(file)))).includes(false)) hasFailed = true;
     if (hasFailed) this.#retryMs = Math.min(RETRY_MS_MAX, 2 * this.#retryMs);
+  }
+
+  /** Returns false if it fails. */
+  async #fetch(file: FileRef): Promise<boolean> {
+    const { host, blobs, fetcher, closing } = this.#options;
+    const key = keyOf(file);
+    try {
+      if (!(await blobs.isComplete(file)) && host.references().has(key) && this.#isWanted(key))
+        await fetcher.fetch(file, { signal: closing, isPassive: true, keepsReserve: true });
+      this.#asked.delete(key);
+      return true;
+    } catch (error) {
+      const { code } = LatticeError.from(error);
+      if (code === "disk-full" || code === "failed-precondition") this.problem = reasonOf(error);
+      if (code === "disk-full" && this.#asked.delete(key)) this.#declined.add(key);
+      this.#failed.add(key);
+      return false;
+    }
+  }
+
+  #isWanted(key: string): boolean {
+    const { host, notes } = this.#options;
+    return this.#asked.has(key) || notes.held.has(key) || host.fetchMode() === "always";
   }
 }

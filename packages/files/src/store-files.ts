@@ -6,6 +6,7 @@
  *
  *   Fetcher      reads a file, and gets missing chunks from members
  *   Prefetcher   fetches in the background the files that this node should have
+ *   Stock        knows which files are complete on this node
  *   Copies       asks members which files they hold
  *   Replicator   asks members to fetch a file, so that it has enough copies
  *   Depositor    asks keepers to fetch all files
@@ -31,6 +32,7 @@ import {
 } from "@lattice/model";
 import type { BlobStorage } from "./disk/blob-storage.ts";
 import { Audit } from "./audit.ts";
+import { batchesOf } from "./disk/batches.ts";
 import { Blobs, storeClosed } from "./disk/blobs.ts";
 import {
   chunkCountOf,
@@ -42,9 +44,10 @@ import {
   type BlobRef,
 } from "./disk/chunk-list.ts";
 import { Collector } from "./collector.ts";
-import { Copies } from "./copies.ts";
+import { Copies } from "./copies/copies.ts";
+import { Stock } from "./copies/stock.ts";
 import { CutFiles } from "./cut-files.ts";
-import { Depositor } from "./depositor.ts";
+import { Depositor } from "./copies/depositor.ts";
 import { Dropper, type Dropped } from "./dropper.ts";
 import { Fetcher } from "./fetcher.ts";
 import { Prefetcher } from "./prefetcher.ts";
@@ -55,7 +58,8 @@ import { Notes } from "./notes.ts";
 import { Tasks } from "./tasks.ts";
 import { Peers } from "./wire/peers.ts";
 import { Responder } from "./wire/responder.ts";
-import { Replicator } from "./replicator.ts";
+import { Stamper } from "./wire/stamper.ts";
+import { Replicator } from "./copies/replicator.ts";
 import type { FetchMode, Reference, StoreHost } from "./store-host.ts";
 import type { Timer } from "./timers.ts";
 import { UsedBlobs } from "./used-blobs.ts";
@@ -89,6 +93,7 @@ export class StoreFiles {
   readonly #host: StoreHost;
   readonly #blobs: Blobs;
   readonly #notes: Notes;
+  readonly #stock: Stock;
   readonly #peers: Peers;
   readonly #prefetcher: Prefetcher;
   readonly #collector: Collector;
@@ -117,9 +122,11 @@ export class StoreFiles {
     });
     this.#peers = new Peers(host);
     this.#tasks = new Tasks(host, this.#closing.signal);
+    this.#stock = new Stock({ host, blobs: this.#blobs, dropperVersion: () => this.#dropper.version });
     const parts = {
       host,
       notes,
+      stock: this.#stock,
       blobs: this.#blobs,
       peers: this.#peers,
       tasks: this.#tasks,
@@ -134,17 +141,27 @@ export class StoreFiles {
       ...parts,
       onArrived: (name) => this.#collector.noteArrival(name),
       onComplete: (file, sources) => {
-        notes.held.add(keyOf(file));
+        notes.noteHeld(keyOf(file), true);
         this.noteWrite();
         this.#depositor.wake();
-        this.#tasks.start("announce a file", () => copies.survey([file], [...sources]));
+        // If a source does not hear of it, it asks when it needs to know.
+        this.#tasks.start("announce a file", () =>
+          Promise.allSettled(sources.map((peer) => copies.ask(peer, [file]))),
+        );
       },
     }));
     const prefetcher = (this.#prefetcher = new Prefetcher({ ...parts, fetcher }));
     this.replicator = new Replicator({ ...parts, copies });
     this.#depositor = new Depositor({ ...parts, copies, prefetcher });
     this.audit = new Audit({ ...parts, copies, fetcher });
-    this.responder = new Responder({ ...parts, prefetcher, cutFiles, onNoted: () => this.noteWrite() });
+    const stamper = new Stamper(parts);
+    this.responder = new Responder({
+      ...parts,
+      prefetcher,
+      cutFiles,
+      stamper,
+      onNoted: () => this.noteWrite(),
+    });
     this.#dropper = new Dropper({
       ...parts,
       copies,
@@ -176,6 +193,11 @@ export class StoreFiles {
   /** Like `referenced`, with what refers to each. */
   references(): Reference[] {
     return [...this.#host.references().values()];
+  }
+
+  /** See the function `batchesOf`. */
+  inBatches(references: readonly Reference[]): Iterable<Reference[]> {
+    return batchesOf(references);
   }
 
   /** Stores a part of a new file's content. */
@@ -219,6 +241,7 @@ export class StoreFiles {
       this.#collector.noteUpload(chunk.name);
     }
     const file = { size, hash: await this.addBlob(list) };
+    this.#blobs.noteList(file, list);
     await this.flush();
     this.#forgetOldUploads();
     this.#added.delete(keyOf(file));
@@ -365,7 +388,7 @@ export class StoreFiles {
 
   /** To be called when a member turns out not to have the store. */
   forgetHolder(member: PubKey): void {
-    for (const holders of this.#notes.holders.values()) holders.delete(toHex(member));
+    this.#notes.forgetPeer(toHex(member));
     this.noteWrite();
   }
 
@@ -397,9 +420,13 @@ export class StoreFiles {
 
   async #noteHeld(): Promise<void> {
     await this.#cutFiles.noteHeld(this.#blobs);
-    for (const file of await this.copies.here())
-      if (!this.#dropper.isDropping(keyOf(file)) && (await this.#blobs.isComplete(file)))
-        this.#notes.held.add(keyOf(file));
+    if (this.#blobs.isEmpty) return;
+    const { references, complete } = await this.#stock.list();
+    for (const key of complete) {
+      const file = this.#notes.held.has(key) ? undefined : references.get(key)?.file;
+      if (file !== undefined && !this.#dropper.isDropping(key) && (await this.#blobs.isComplete(file)))
+        this.#notes.noteHeld(key, true);
+    }
   }
 
   async #settle(): Promise<void> {

@@ -1,4 +1,4 @@
-import type { Clock, FileRef, Hash, PubKey } from "@lattice/model";
+import type { Clock, FileRef, Hash, PubKey, Random } from "@lattice/model";
 import type { Channel } from "@lattice/net";
 
 export type FetchMode = "on-demand" | "always";
@@ -22,6 +22,7 @@ export interface ChunkCipher {
 export interface StoreHost {
   readonly genesisHash: Hash;
   readonly clock: Clock;
+  readonly random: Random;
   /** Returns the function that takes the errors of a task that nobody waits for. */
   readonly logged: (task: string) => (error: unknown) => void;
   /** Throws if the folder of the store was deleted, moved or replaced. */
@@ -57,7 +58,7 @@ export interface StoreHost {
   onDamage?(): void;
   /** Set on a keeper, which cannot read what the state refers to. Adds a file to the references, or refuses. */
   take?(peer: PubKey, file: FileRef): Promise<boolean>;
-  /** Whether a keeper still has a file, by `keyOf`, but is about to free it. */
+  /** Whether a keeper still has a file, by `keyOf`, but is about to free it. If that changes, `references` must return another object. */
   isFreeing?(key: string): boolean;
   /** Called when a holder of a file was added or removed. */
   readonly onHolders?: () => void;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { CHUNK_BYTES, equalBytes, sha256, toHex, utf8, type FileRef, type PubKey } from "@lattice/model";
 import { type Transport } from "@lattice/net";
-import { FakeClock, MemoryNetwork } from "@lattice/testkit";
+import { FakeClock, FakeRandom, MemoryNetwork } from "@lattice/testkit";
 import { onTestFinished } from "vitest";
 import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
 import type { BlobStorage } from "../src/disk/blob-storage.ts";
@@ -21,6 +21,7 @@ const REST_TURNS = 10;
 
 export class Team {
   readonly clock = new FakeClock();
+  readonly random = new FakeRandom(1);
   readonly network = new MemoryNetwork();
   readonly holders: Holder[] = [];
   references: ReadonlyMap<string, Reference> = new Map();
@@ -121,6 +122,7 @@ export class Holder {
         namesSetAside: () => storage.namesSetAside(),
       }),
       has: (name) => note(storage.has(name)),
+      findMissing: (names) => note(storage.findMissing(names)),
       write: (...given) => note(storage.write(...given)),
       remove: (name) => note(storage.remove(name)),
       flush: () => note(storage.flush()),
@@ -161,6 +163,7 @@ export class Holder {
     return {
       genesisHash: sha256(utf8("store")),
       clock: team.clock,
+      random: team.random,
       logged: () => (error) => void this.errors.push(error),
       references: () => team.references,
       isSettled: () => team.isSettled,

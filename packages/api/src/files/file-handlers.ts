@@ -73,7 +73,7 @@ async function listFiles(
     return daemon.ListFilesReply.create({ fetch: node.fetchModes.of(store) });
   const files = await filesOf(node, store);
   await store.state?.rebuilt();
-  if (request.refresh) await files.copies.survey(files.referenced());
+  if (request.refresh) await files.copies.surveyAll();
   const status = await files.status();
   const { items, next } = pageOf(status.files, ({ file }) => encodeFileRef(file), request);
   return {

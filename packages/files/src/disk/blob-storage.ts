@@ -14,6 +14,8 @@ export interface BlobStorage {
   read(name: string): Promise<Uint8Array | undefined>;
   /** Whether a blob is still there. Needed only if people can delete blobs while the node runs. */
   has?(name: string): Promise<boolean>;
+  /** Like `has`, for all blobs: returns those that may be gone. It must be cheap while nothing changes. */
+  findMissing?(names: Iterable<string>): Promise<string[]>;
   /** After a crash, the blob is complete or missing. Throws `disk-full`. */
   write(name: string, bytes: Uint8Array): Promise<void>;
   remove(name: string): Promise<void>;

@@ -27,6 +27,8 @@ export class Blobs {
   readonly #running = new Map<string, Promise<unknown>>();
   /** By `keyOf`. The value is undefined if the blob is intact, but is not the list of such a file. */
   readonly #lists = new Map<string, readonly BlobRef[] | undefined>();
+  #gainCount = 0;
+  #lossCount = 0;
   #isClosed = false;
 
   /** See `ChunkCipher`. */
@@ -48,6 +50,16 @@ export class Blobs {
   /** The size of each blob by its name. */
   get sizes(): ReadonlyMap<string, number> {
     return this.#sizes;
+  }
+
+  /** Grows whenever a blob comes or goes. */
+  get version(): number {
+    return this.#gainCount + this.#lossCount;
+  }
+
+  /** Grows whenever a blob goes. */
+  get lossCount(): number {
+    return this.#lossCount;
   }
 
   /** The names of all blobs that take up space, including those that are set aside. */
@@ -82,7 +94,7 @@ export class Blobs {
   }
 
   remove(name: string): Promise<void> {
-    this.#sizes.delete(name);
+    this.#forget(name);
     return this.#inOrder(name, () => this.#discard(name));
   }
 
@@ -129,6 +141,11 @@ export class Blobs {
     for (const name of names) if (await isGone(name)) await this.get(name);
   }
 
+  /** Notices all blobs that have been taken off the disk. */
+  async lookForAll(): Promise<void> {
+    for (const name of (await this.#storage.findMissing?.(this.#sizes.keys())) ?? []) await this.get(name);
+  }
+
   /** The lists of these files, and the chunks of the lists that are here. */
   async namesOf(files: Iterable<FileRef>): Promise<Set<string>> {
     return (await this.walk(files, { retries: false })).names;
@@ -152,6 +169,13 @@ export class Blobs {
     const heldBytes = await this.heldBytes(file);
     const listBytes = heldBytes === undefined ? listOf(file).bytes : 0;
     return Number(file.size) - (heldBytes ?? 0) + listBytes <= (await this.#storage.roomBytes());
+  }
+
+  /** Takes the verified list of a file, which spares a read of it. Throws `corrupt` if it is not a list. */
+  noteList(file: FileRef, list: Uint8Array): readonly BlobRef[] {
+    const chunks = decodeList(list, file.size, this.extraBytes);
+    this.#lists.set(keyOf(file), chunks);
+    return chunks;
   }
 
   /** Drops the cached chunk lists of all files except these. */
@@ -179,9 +203,7 @@ export class Blobs {
     const bytes = await this.get(list.name);
     if (bytes === undefined) return "lost";
     try {
-      const chunks = decodeList(bytes, file.size, this.extraBytes);
-      this.#lists.set(keyOf(file), chunks);
-      return chunks;
+      return this.noteList(file, bytes);
     } catch {
       this.#lists.set(keyOf(file), undefined);
       return undefined;
@@ -196,7 +218,7 @@ export class Blobs {
       if (attempt > 0) this.#storage.noteMisread?.(name);
       return bytes;
     }
-    this.#sizes.delete(name);
+    this.#forget(name);
     this.#setAside.add(name);
     // Without the lasting mark, the next start counts the blob as held until it is read.
     await this.#storage.setAside?.(name).catch(() => undefined);
@@ -219,13 +241,18 @@ export class Blobs {
   async #write(name: string, bytes: Uint8Array): Promise<void> {
     await this.#storage.write(name, bytes);
     this.#sizes.set(name, bytes.length);
+    this.#gainCount += 1;
     this.#setAside.delete(name);
   }
 
   #discard(name: string): Promise<void> {
-    this.#sizes.delete(name);
+    this.#forget(name);
     this.#setAside.delete(name);
     return this.#storage.remove(name);
+  }
+
+  #forget(name: string): void {
+    if (this.#sizes.delete(name)) this.#lossCount += 1;
   }
 
   #inOrder<T>(name: string, work: () => Promise<T>): Promise<T> {

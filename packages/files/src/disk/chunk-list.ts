@@ -26,6 +26,8 @@ export interface BlobRef {
 
 const CONTEXT = utf8("lattice/file/1");
 const HEAD_BYTES = CONTEXT.length + 8;
+/** A new string would be hashed again for each lookup, and a wait looks up thousands of files in each round. */
+const keys = new WeakMap<FileRef, string>();
 
 export function chunkCountOf(size: bigint): number {
   return Math.ceil(Number(size) / CHUNK_BYTES);
@@ -36,8 +38,10 @@ export function listOf({ size, hash }: FileRef): BlobRef {
 }
 
 /** Includes the size, because a hostile reference can give a true hash with a wrong size. */
-export function keyOf({ size, hash }: FileRef): string {
-  return `${toHex(hash)}-${size}`;
+export function keyOf(file: FileRef): string {
+  let key = keys.get(file);
+  if (key === undefined) keys.set(file, (key = `${toHex(file.hash)}-${file.size}`));
+  return key;
 }
 
 export function encodeList(size: bigint, hashes: readonly Uint8Array[]): Uint8Array {

@@ -2,9 +2,17 @@
 import type { PubKey } from "@lattice/model";
 import type { Channel } from "@lattice/net";
 import { nameOf } from "../disk/blobs.ts";
-import { chunkCountOf, type BlobRef } from "../disk/chunk-list.ts";
+import { chunkCountOf, keyOf, type BlobRef } from "../disk/chunk-list.ts";
 import { IDLE_MS, PIECE_BYTES, STALL_MS } from "../limits.ts";
-import { Answer, decodeHeld, encodeRequest, type FileRequest, type StatusRequest } from "./protocol.ts";
+import {
+  Answer,
+  decodeHeld,
+  decodeStamp,
+  encodeRequest,
+  type FileRequest,
+  type Stamp,
+  type StatusRequest,
+} from "./protocol.ts";
 import type { StoreHost } from "../store-host.ts";
 import { Timer } from "../timers.ts";
 
@@ -17,6 +25,8 @@ interface Held {
   readonly isFull: boolean;
 }
 
+type Question = Omit<StatusRequest, "kind">;
+
 interface Pending {
   /** Takes the next frame of the answer. */
   take(frame: Uint8Array): "more" | "done" | "fault";
@@ -25,6 +35,8 @@ interface Pending {
 
 export class FileClient {
   readonly #pending: Pending[] = [];
+  /** The latest request about each file, until it is answered. By `keyOf`. */
+  readonly #asking = new Map<string, Question & { readonly answer: Promise<Held | undefined> }>();
   readonly #ending = new AbortController();
   readonly #onEnd: (end: ClientEnd) => void;
   readonly #onPiece: StoreHost["onPiece"];
@@ -67,8 +79,32 @@ export class FileClient {
     });
   }
 
-  /** Undefined if the channel ends. */
-  status(request: Omit<StatusRequest, "kind">): Promise<Held | undefined> {
+  /** Undefined if the peer gives no stamps, or the channel ends. */
+  stamp(): Promise<Stamp | undefined> {
+    return new Promise((resolve) => {
+      const take: Pending["take"] = (frame) => {
+        const stamp = decodeStamp(frame);
+        if (stamp === undefined && frame[0] !== Answer.no) return "fault";
+        resolve(stamp);
+        return "done";
+      };
+      this.#ask({ kind: "stamp" }, { take, fail: () => resolve(undefined) });
+    });
+  }
+
+  /** Undefined if the channel ends. Callers with the same question share a request, except for an attestation. */
+  status(question: Question): Promise<Held | undefined> {
+    const key = keyOf(question.file);
+    const last = this.#asking.get(key);
+    if (!question.attest && last?.holds === question.holds && last.keep === question.keep) return last.answer;
+    const answer = this.#status(question, () => {
+      if (this.#asking.get(key)?.answer === answer) this.#asking.delete(key);
+    });
+    this.#asking.set(key, { ...question, answer });
+    return answer;
+  }
+
+  #status(request: Question, onAnswer: () => void): Promise<Held | undefined> {
     return new Promise((resolve) => {
       let busyCount = 0;
       const take: Pending["take"] = (frame) => {
@@ -77,6 +113,7 @@ export class FileClient {
         const bytes = decodeHeld(frame);
         if (bytes === undefined ? !isFull && frame[0] !== Answer.no : bytes > request.file.size)
           return "fault";
+        onAnswer();
         resolve({ bytes, isFull });
         return "done";
       };

@@ -5,8 +5,16 @@ import type { Blobs } from "../disk/blobs.ts";
 import { keyOf } from "../disk/chunk-list.ts";
 import type { Prefetcher } from "../prefetcher.ts";
 import type { Notes } from "../notes.ts";
-import { Answer, blobFrames, heldFrame, type FileRequest, type StatusRequest } from "./protocol.ts";
+import {
+  Answer,
+  blobFrames,
+  heldFrame,
+  stampFrame,
+  type FileRequest,
+  type StatusRequest,
+} from "./protocol.ts";
 import type { Frames, Served } from "./serve-channel.ts";
+import type { Stamper } from "./stamper.ts";
 import type { StoreHost } from "../store-host.ts";
 
 interface ResponderOptions {
@@ -15,6 +23,7 @@ interface ResponderOptions {
   readonly notes: Notes;
   readonly prefetcher: Prefetcher;
   readonly cutFiles: CutFiles;
+  readonly stamper: Stamper;
   readonly closing: AbortSignal;
   readonly isReleasing: (key: string) => boolean;
   readonly onNoted: () => void;
@@ -28,9 +37,10 @@ export class Responder implements Served {
   }
 
   async answer(peer: PubKey, request: FileRequest): Promise<Frames | undefined> {
-    const { host, blobs, closing } = this.#options;
+    const { host, blobs, stamper, closing } = this.#options;
     if (closing.aborted || !host.mayRead(peer)) return undefined;
     if (request.kind === "status") return this.#status(peer, request);
+    if (request.kind === "stamp") return [stampFrame(await stamper.stamp())];
     // A read can be a download from a bucket, which a request with a wrong size must not cause.
     const mayBeHere = blobs.has(request) || blobs.isSetAside(request.name);
     const bytes = mayBeHere ? await blobs.get(request.name) : undefined;
@@ -48,7 +58,7 @@ export class Responder implements Served {
     peer: PubKey,
     { file, holds, keep, attest, isOld }: StatusRequest,
   ): AsyncIterable<Uint8Array> {
-    const { host, blobs, notes, prefetcher, cutFiles, isReleasing, onNoted } = this.#options;
+    const { host, blobs, notes, prefetcher, cutFiles, stamper, isReleasing, onNoted } = this.#options;
     const key = keyOf(file);
     if (keep && host.take && !(await host.take(peer, file))) return yield Uint8Array.of(Answer.full);
     if (keep) cutFiles.noteAsked(key);
@@ -66,6 +76,8 @@ export class Responder implements Served {
     const heldBytes = await blobs.heldBytes(file);
     // The last chunk may have arrived after the flush.
     if (!isComplete && heldBytes === Number(file.size)) await blobs.flush();
-    yield isFull && isOld !== true ? Uint8Array.of(Answer.full) : heldFrame(isKept() ? heldBytes : undefined);
+    const keptBytes = isKept() ? heldBytes : undefined;
+    stamper.noteAnswer(key, keptBytes === Number(file.size));
+    yield isFull && isOld !== true ? Uint8Array.of(Answer.full) : heldFrame(keptBytes);
   }
 }

@@ -44,7 +44,7 @@ async function exchangeFiles(node: Node, store: Store): Promise<void> {
   if (files === undefined) return;
   const { signal } = new AbortController();
   for (const file of files.referenced()) await files.fetcher.tryFetch(file, { signal, isPassive: true });
-  await files.copies.survey(files.referenced());
+  await files.copies.surveyAll();
 }
 
 async function exchangeReceipts(node: Node, store: Store): Promise<void> {

@@ -40,7 +40,7 @@ export class DepositTable {
       this.#note({ file: decodeFileRef(key.slice(id.length)), names: [], ...decodeTimes(row) });
   }
 
-  /** By `fileKeyOf`. It is another object after a file has come or gone, as `StoreHost.references` must be, but never a copy. */
+  /** By `fileKeyOf`. It is another object after a file has come, gone or changed its listing, as `StoreHost.references` must be, but never a copy. */
   get files(): ReadonlyMap<string, Deposit> {
     return (this.#view ??= new Proxy(this.#files, {
       get: (files, name) => {
@@ -101,6 +101,7 @@ export class DepositTable {
       this.#view = undefined;
       this.#bytes = this.#bytes + bytesOf(deposit.file);
     }
+    if (deposit.unlistedMs !== this.#files.get(key)?.unlistedMs) this.#view = undefined;
     this.#unlistedBytes += unlistedBytesOf(deposit) - unlistedBytesOf(this.#files.get(key));
     this.#files.set(key, deposit);
   }

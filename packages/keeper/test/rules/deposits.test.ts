@@ -162,8 +162,10 @@ it("frees an unlisted file once the older archives are gone, unless the checkpoi
     [-2 * SWEEP_MS, false],
     [2 * FILE_GRACE_MS, true],
   ] as const) {
+    const before = host.references!();
     follow({ listedMs });
     await tickAfter(SWEEP_MS);
+    expect(host.references!() === before).toBe(false);
     expect(host.isFreeing!(fileKeyOf(FILE))).toBe(isFreeing);
   }
   disk.archives = [clock.now() + 1];

@@ -80,6 +80,7 @@ export function makeDataParts(earlier: NodePorts & StoreParts & SessionParts, la
   const quotas = () => later().encryption.keepers.quotas;
   const files = options.openFiles?.({
     ...memberPorts,
+    random,
     logged,
     transport,
     holderChanges,

@@ -1,6 +1,6 @@
 /** Who holds a store, its children and its files: one scene for each promise, through the API and in simulated time. */
 import { equalBytes, hlcToMs, LatticeError, toHex, utf8, type FileRef } from "@lattice/model";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import {
   exportOf,
   headerOf,
@@ -356,6 +356,28 @@ describe("removing a member", () => {
 });
 
 describe("files", () => {
+  scene(
+    "do not count on a member that comes back without them, and is slow to say so",
+    async (mesh, ann, ben) => {
+      await addFile(ann, "cat");
+      await wait(ann, PHOTOS, ["ben"]);
+      const { responder } = await ben.node.filesToWrite(ben.node.open("photos"));
+      await ben.stop();
+      ben.blobs.wipe();
+      ben.blobs.isTight = true;
+      const slow = vi.spyOn(Object.getPrototypeOf(responder) as typeof responder, "answer");
+      onTestFinished(() => slow.mockRestore());
+      // The first answer is "no", and comes only after a survey has stopped waiting.
+      slow.mockImplementationOnce(async () => {
+        await new Promise<void>((resolve) => mesh.clock.after(4_000, resolve));
+        return [Uint8Array.of(0)];
+      });
+      await ben.start();
+      await mesh.until(() => slow.mock.calls.length > 0);
+      await expect(wait(ann, PHOTOS, ["ben"])).rejects.toThrow("there is no room for them on ben");
+    },
+  );
+
   scene("are allowed in a new child without dating its next writes ahead", async (mesh, ann) => {
     await ann.client.store.create({ name: "scans", parent: "team" });
     await write(ann, "a", "scans");

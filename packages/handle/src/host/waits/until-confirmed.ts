@@ -33,7 +33,7 @@ async function confirm(host: Host, id: string, signal: AbortSignal): Promise<voi
         "failed-precondition",
         reason`"${failed.path}" cannot be confirmed: ${failed.problem}`,
       );
-    if (unconfirmedCount + onlyHereFileCount === 0) return;
+    if (unconfirmedCount + onlyHereFileCount === 0 && !open.some((part) => part.hasDoubtedFiles)) return;
     assertMember(node, store);
     const parts = await node.custody.wait(store, { ...round, scope: "family" });
     if (parts.every(({ short, store: { isOpen } }) => short === undefined && isOpen)) return;

@@ -6,7 +6,7 @@
  */
 import type { Files, StoreFiles } from "@lattice/files";
 import type { Store } from "@lattice/kernel";
-import { bytesKey, equalBytes, steadyNow, type Clock, type FileRef, type PubKey } from "@lattice/model";
+import { equalBytes, steadyNow, type Clock, type FileRef, type PubKey } from "@lattice/model";
 import type { Holdings } from "../receipts/holdings.ts";
 import type { WaitLimit } from "../receipts/receipts.ts";
 
@@ -73,28 +73,28 @@ export class CopyWait {
     const shortfall = (others: readonly PubKey[]): number => this.#shortfall(others);
     await this.#store.state?.rebuilt();
     if (scope === "family" && files.isUncounted) return this.#result([], { short: "files" });
-    const referenced = scope === "family" ? files.referenced() : [];
-    await copies.survey(referenced);
-    const storeHolders = copies.storeHolders();
-    const covered = new Set([
-      ...named,
-      ...(scope === "family" ? await copies.here() : await copies.onlyHere()),
-    ]);
-    const wanted = [...covered].filter(
-      (file) => named.includes(file) || shortfall(copies.holdersOf(file, storeHolders)) > 0,
+    if (scope === "family") await copies.surveyAll();
+    const groups = await copies.groups();
+    const covered = groups.filter(
+      ({ isHere, holders }) => isHere && (scope === "family" || holders.length === 0),
     );
+    const wanted = [
+      ...named,
+      ...covered.flatMap((group) => (shortfall(copies.reliable(group.holders)) > 0 ? group.files : [])),
+    ];
     const replication =
       wanted.length === 0 ? undefined : await replicator.replicate(wanted, { ...this.#limit(), shortfall });
     if (replication?.isDone === false)
       return this.#result(replication.holders, { short: "files", full: replication.full });
     const hasFiles = (key: PubKey): boolean =>
-      covered.values().every((file) => copies.holdersOf(file, [key]).length > 0);
+      copies.lackedBy(key, named).length === 0 && covered.every((group) => copies.holdsGroup(key, group));
     // A member that has just fetched the files may not have confirmed the writes yet.
     const isLate = shortfall(replication?.holders.filter(hasFiles) ?? []) === 0;
-    const hashes = new Set(covered.values().map(({ hash }) => bytesKey(hash)));
-    const uncovered = referenced.filter(
-      (file) => !hashes.has(bytesKey(file.hash)) && copies.holdersOf(file, storeHolders).length < 2,
-    );
+    const uncovered = groups
+      .flatMap((group) =>
+        scope === "family" && !group.isHere && group.holders.length < 2 ? group.files : [],
+      )
+      .filter(({ hash }) => !named.some((file) => equalBytes(file.hash, hash)));
     const holders = isLate ? await this.#writers(hasFiles) : writers.filter(hasFiles);
     return this.#result(holders, { uncoveredFileCount: uncovered.length });
   }

@@ -8,7 +8,7 @@
  * `report` says what is known, which can be old, with a copy status for each holder. `wait` waits for more copies.
  * A step that gives up a copy must not rely on either: it goes through `CopyGuard`.
  */
-import type { Files, StoreFiles } from "@lattice/files";
+import type { FileGroup, Files, StoreFiles } from "@lattice/files";
 import type { Store, Tip } from "@lattice/kernel";
 import {
   bytesKey,
@@ -69,6 +69,8 @@ export interface PartReport extends OpenPart, PartFacts, FileCounts {
 interface FileCounts extends Pick<PartFacts, "fileCount" | "heldFileCounts" | "filesProblem"> {
   /** The files that are complete here, and that no other member is known to hold. */
   readonly onlyHereFileCount: number;
+  /** Whether some files here have no other holders than members that have just come back, and may have lost them. */
+  readonly hasDoubtedFiles: boolean;
   /** The files that are not complete here. This includes the lost ones. */
   readonly absentFileCount: number;
   /** How many of those each member or keeper is known to hold, by `bytesKey`. */
@@ -90,6 +92,7 @@ const NO_FILES = {
   fileCount: 0,
   heldFileCounts: new Map(),
   onlyHereFileCount: 0,
+  hasDoubtedFiles: false,
   absentFileCount: 0,
   heldAbsentCounts: new Map(),
   lostFileCount: 0,
@@ -196,7 +199,7 @@ export class Custody {
       await holdings.refresh(store);
       // `report` says what is wrong with the files.
       const files = await this.#filesOf(store).catch(() => undefined);
-      await files?.copies.survey(files.referenced());
+      await files?.copies.surveyAll();
     });
     await Promise.all(refreshing);
   }
@@ -295,26 +298,19 @@ export class Custody {
     try {
       const files = await this.#filesOf(store);
       if (files === undefined) return { ...NO_FILES, filesProblem: "" };
-      const here = await files.copies.here();
-      const referenced = files.referenced();
-      const holders = files.copies.storeHolders();
-      const countByHolder = (some: readonly FileRef[]): Map<string, number> => {
-        const counts = new Map<string, number>();
-        for (const key of some.flatMap((file) => files.copies.holdersOf(file, holders)).map(bytesKey))
-          counts.set(key, (counts.get(key) ?? 0) + 1);
-        return counts;
-      };
-      const heldFileCounts = countByHolder(referenced);
-      const heldHere = countByHolder(here);
+      const groups = await files.copies.groups();
+      const absent = groups.filter(({ isHere }) => !isHere);
       return {
-        fileCount: referenced.length,
-        heldFileCounts,
-        onlyHereFileCount: (await files.copies.onlyHere(here)).length,
-        absentFileCount: Math.max(0, referenced.length - here.length),
-        heldAbsentCounts: new Map(
-          [...heldFileCounts].map(([key, count]) => [key, Math.max(0, count - (heldHere.get(key) ?? 0))]),
+        fileCount: countOf(groups),
+        heldFileCounts: countByHolder(groups),
+        onlyHereFileCount: countOf(groups.filter(({ isHere, holders }) => isHere && holders.length === 0)),
+        hasDoubtedFiles: groups.some(
+          ({ isHere, holders }) =>
+            isHere && holders.length > 0 && files.copies.reliable(holders).length === 0,
         ),
-        lostFileCount: (await files.audit.lost()).length,
+        absentFileCount: countOf(absent),
+        heldAbsentCounts: countByHolder(absent),
+        lostFileCount: countOf(absent.filter(({ isLost }) => isLost)),
         filesProblem: files.isUncounted ? "the state is incomplete" : "",
       };
     } catch (error) {
@@ -325,4 +321,16 @@ export class Custody {
   async #filesOf(store: Store): Promise<StoreFiles | undefined> {
     return await this.#options.files?.ifUsed(store);
   }
+}
+
+function countOf(groups: readonly FileGroup<PubKey>[]): number {
+  return groups.reduce((sum, { files }) => sum + files.length, 0);
+}
+
+/** By `bytesKey`. */
+function countByHolder(groups: readonly FileGroup<PubKey>[]): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { files, holders } of groups)
+    for (const key of holders.map(bytesKey)) counts.set(key, (counts.get(key) ?? 0) + files.length);
+  return counts;
 }

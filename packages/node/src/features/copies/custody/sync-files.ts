@@ -67,19 +67,21 @@ async function fetchWanted(part: OpenPart, files: StoreFiles, ports: Ports): Pro
   const { fetchModes, connector, signal } = ports;
   const wanted = fetchModes.of(part.store) === "always" ? files.references() : await files.audit.lost();
   const sessions = connector.sessions(part.store);
-  const failed: Reference[] = [];
+  const unfetched = new Set<Reference>();
   let ownProblem: Reason | undefined;
-  for (const reference of wanted) {
-    if (await files.copies.isHere(reference.file)) continue;
+  const fetch = async (reference: Reference): Promise<void> => {
+    if (await files.copies.isHere(reference.file)) return;
     try {
       await files.fetcher.fetch(reference.file, { signal, isPassive: true, keepsReserve: true });
     } catch (error) {
       const { code } = LatticeError.from(error);
       if (signal.aborted || code === "closed") throw error;
       if (code === "disk-full" || code === "failed-precondition") ownProblem = reasonOf(error);
-      failed.push(reference);
+      unfetched.add(reference);
     }
-  }
+  };
+  for (const batch of files.inBatches(wanted)) await Promise.all(batch.map(fetch));
+  const failed = wanted.filter((reference) => unfetched.has(reference));
   if (failed.length === 0) return [];
 
   const missing = (kind: MissingFiles["kind"], why: Reason): MissingFiles[] => [
@@ -112,7 +114,12 @@ async function handOn(part: OpenPart, files: StoreFiles, { signal }: Ports): Pro
     full.length > 0
       ? "no connected member has room, so free some space there"
       : "sync again when a member that keeps this store is online";
-  return isDone ? [] : onlyHere(part, files, { left: await copies.onlyHere(own), why });
+  if (isDone) return [];
+  const members = copies.storeHolders();
+  return onlyHere(part, files, {
+    left: own.filter((file) => copies.holdersOf(file, members).length === 0),
+    why,
+  });
 }
 
 function onlyHere(

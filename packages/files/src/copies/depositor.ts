@@ -1,12 +1,12 @@
 /** Asks each connected keeper to keep the files that the state refers to, which it cannot see itself. */
 import { equalBytes, type FileRef, type PubKey } from "@lattice/model";
 import type { Copies } from "./copies.ts";
-import { keyOf } from "./disk/chunk-list.ts";
-import { POLL_MS, RETRY_MS_MAX } from "./limits.ts";
-import type { Prefetcher } from "./prefetcher.ts";
-import type { StoreHost } from "./store-host.ts";
-import type { Tasks } from "./tasks.ts";
-import type { Timer } from "./timers.ts";
+import { keyOf } from "../disk/chunk-list.ts";
+import { POLL_MS, RETRY_MS_MAX } from "../limits.ts";
+import type { Prefetcher } from "../prefetcher.ts";
+import type { StoreHost } from "../store-host.ts";
+import type { Tasks } from "../tasks.ts";
+import type { Timer } from "../timers.ts";
 
 interface DepositorOptions {
   readonly host: StoreHost;
@@ -53,8 +53,7 @@ export class Depositor {
     // The order of the state would tell that of the keys.
     const files = [...host.references()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, { file }]) => file);
     const asking = host.keepers!().map(async (keeper) => {
-      const only = [keeper];
-      const lacked = files.filter((file) => copies.holdersOf(file, only).length === 0);
+      const lacked = copies.lackedBy(keeper, files);
       const answers = lacked.length === 0 ? undefined : await copies.ask(keeper, lacked, { keep: true });
       host.onUnfit?.(
         keeper,

@@ -1,13 +1,13 @@
 /** Asks as few members as necessary to fetch files, and waits until they have them. */
 import { steadyNow, toHex, withTimeout, type FileRef, type PubKey } from "@lattice/model";
-import { pause } from "@lattice/model/internal/waiting";
-import { keyOf } from "./disk/chunk-list.ts";
+import { backOffMs, pause } from "@lattice/model/internal/waiting";
+import { keyOf } from "../disk/chunk-list.ts";
 import type { Copies } from "./copies.ts";
-import { POLL_MS, STALL_MS } from "./limits.ts";
-import type { Notes } from "./notes.ts";
-import type { Peers } from "./wire/peers.ts";
-import type { StoreHost } from "./store-host.ts";
-import { unlessAborted } from "./timers.ts";
+import { POLL_MS, POLL_MS_MIN, STALL_MS } from "../limits.ts";
+import type { Notes } from "../notes.ts";
+import type { Peers } from "../wire/peers.ts";
+import type { StoreHost } from "../store-host.ts";
+import { unlessAborted } from "../timers.ts";
 
 interface ReplicatorOptions {
   readonly host: StoreHost;
@@ -35,9 +35,15 @@ export interface Replication {
   readonly full: PubKey[];
 }
 
+/** How far a member has come, and since when. */
+interface Progress {
+  readonly bytes: number;
+  readonly sinceMs: number;
+}
+
 interface Round extends Pick<ReplicateOptions, "shortfall" | "endsAtStall"> {
   readonly replication: Replication;
-  readonly progress: Map<string, { readonly bytes: number; readonly sinceMs: number }>;
+  readonly progress: Map<string, Progress>;
 }
 
 export class Replicator {
@@ -66,15 +72,16 @@ export class Replicator {
   }
 
   async #poll(all: readonly FileRef[], round: Round, signal: AbortSignal): Promise<void> {
-    const { host, copies } = this.#options;
+    const { host, peers, copies } = this.#options;
     const { replication, shortfall } = round;
     const before = host.references();
-    // No member takes a file that has been replaced meanwhile.
-    const isReplaced = (key: string): boolean =>
-      before.has(key) && host.isSettled() && !host.references().has(key);
-    await unlessAborted(copies.survey(all), signal);
-    for (;;) {
-      const files = all.filter((file) => !isReplaced(keyOf(file)));
+    // The survey shows whom to prefer.
+    if (peers.usable().length > 1) await unlessAborted(copies.survey(all), signal);
+    for (let count = 0; ; count++) {
+      const now = host.references();
+      // No member takes a file that has been replaced meanwhile.
+      const isReplaced = (key: string): boolean => before.has(key) && !now.has(key);
+      const files = now !== before && host.isSettled() ? all.filter((file) => !isReplaced(keyOf(file))) : all;
       const chosen = files.length === 0 ? [] : this.#choose(files, round);
       await unlessAborted(Promise.all(chosen.map((peer) => this.#askToKeep(peer, files, round))), signal);
       replication.isDone = files.length === 0 || shortfall(replication.holders) === 0;
@@ -85,19 +92,33 @@ export class Replicator {
         this.#choose(files, round).every((peer) => this.#isStalled(peer, round))
       )
         return;
-      await unlessAborted(pause(host.clock, POLL_MS), signal);
+      const pauseMs = backOffMs(count, { minMs: POLL_MS_MIN, maxMs: POLL_MS });
+      await unlessAborted(pause(host.clock, pauseMs), signal);
     }
   }
 
-  async #askToKeep(peer: PubKey, files: readonly FileRef[], { replication, progress }: Round): Promise<void> {
+  /** The first and the last request cover all files, because the member may lose some. Those between cover the rest. */
+  async #askToKeep(peer: PubKey, files: readonly FileRef[], round: Round): Promise<void> {
     const { host, copies } = this.#options;
-    const { held, lacked, heldBytes: bytes, unfit } = await copies.ask(peer, files, { keep: true });
+    const { replication, progress } = round;
+    const last = progress.get(toHex(peer));
+    const advance = (bytes: number): boolean => {
+      if (bytes <= (last?.bytes ?? -1)) return false;
+      progress.set(toHex(peer), { bytes, sinceMs: steadyNow(host.clock) });
+      return true;
+    };
+    const rest = last === undefined || last.bytes < 0 ? [] : copies.lackedBy(peer, files);
+    const asked = rest.length === 0 ? files : rest;
+    const doneBytes = bytesOf(files) - bytesOf(asked);
+    // A member reports each file that it has fetched from this node. While it does, requests would only slow it down.
+    if (rest.length > 0 && advance(doneBytes)) return;
+
+    const { held, lacked, heldBytes, unfit } = await copies.ask(peer, asked, { keep: true });
     if (held.length === files.length) replication.holders.push(peer);
     else if (unfit.length > 0) replication.full.push(peer);
-    else if (held.length + lacked.length < files.length)
+    else if (held.length + lacked.length < asked.length)
       progress.set(toHex(peer), { bytes: -1, sinceMs: -Infinity });
-    else if (bytes > (progress.get(toHex(peer))?.bytes ?? -1))
-      progress.set(toHex(peer), { bytes, sinceMs: steadyNow(host.clock) });
+    else advance(doneBytes + heldBytes);
   }
 
   /** Prefers members that hold the files or are fetching them. One that has stalled is still asked, but does not count. */
@@ -105,13 +126,12 @@ export class Replicator {
     const { peers, copies } = this.#options;
     const { replication, shortfall, progress } = round;
     const rank = (peer: PubKey): number =>
-      files.every((file) => copies.holdersOf(file, [peer]).length > 0)
-        ? 2
-        : Number(progress.has(toHex(peer)));
+      copies.lackedBy(peer, files).length === 0 ? 2 : Number(progress.has(toHex(peer)));
+    const ranked = peers.usable().map((peer) => ({ peer, rank: rank(peer) }));
     const settled = new Set([...replication.holders, ...replication.full].map(toHex));
     const counted = [...replication.holders];
     const chosen: PubKey[] = [];
-    for (const peer of peers.usable().sort((a, b) => rank(b) - rank(a))) {
+    for (const { peer } of ranked.sort((a, b) => b.rank - a.rank)) {
       if (settled.has(toHex(peer)) || shortfall([...counted, peer]) >= shortfall(counted)) continue;
       chosen.push(peer);
       if (!this.#isStalled(peer, round)) counted.push(peer);
@@ -129,4 +149,8 @@ export class Replicator {
     const keys = new Set(full.map(toHex));
     return this.#options.host.members().filter((member) => !keys.has(toHex(member)));
   }
+}
+
+function bytesOf(files: readonly FileRef[]): number {
+  return files.reduce((sum, { size }) => sum + Number(size), 0);
 }
