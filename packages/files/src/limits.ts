@@ -45,6 +45,8 @@ export const RESERVE_BYTES_MAX = 1 << 30;
  * listing.
  */
 export const SETTLE_MS = 250;
+/** Beyond this many files, that delay grows with their number, so that listings take a fixed share of the time. */
+export const SETTLE_FILE_COUNT = 1_000;
 /** Pauses between attempts to fetch files in the background. */
 export const RETRY_MS_MIN = 2_000;
 export const RETRY_MS_MAX = HOUR_MS;

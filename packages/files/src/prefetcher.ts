@@ -90,10 +90,11 @@ export class Prefetcher {
     if (host.isWithdrawn() || (host.fetchMode() !== "always" && this.#asked.size + notes.held.size === 0))
       return;
     // If a list cannot be read, the fetch of that file reports it, and the others go on.
-    const { complete } = await stock.list().catch(() => ({ complete: new Set<string>() }));
+    const { references, complete } = await stock
+      .list()
+      .catch(() => ({ references: host.references(), complete: new Set<string>() }));
     for (const key of this.#asked) if (complete.has(key)) this.#asked.delete(key);
-    const wanted = host
-      .references()
+    const wanted = references
       .entries()
       .filter(([key]) => !complete.has(key) && !this.#failed.has(key) && this.#isWanted(key))
       .map(([, reference]) => reference);

@@ -52,7 +52,7 @@ import { Dropper, type Dropped } from "./dropper.ts";
 import { Fetcher } from "./fetcher.ts";
 import { Prefetcher } from "./prefetcher.ts";
 import { Lanes } from "./lanes.ts";
-import { ADDING_COUNT_MAX, SETTLE_MS, UPLOAD_MS } from "./limits.ts";
+import { ADDING_COUNT_MAX, SETTLE_FILE_COUNT, SETTLE_MS, UPLOAD_MS } from "./limits.ts";
 import { hasFetchAlways } from "./old-notes.ts";
 import { Notes } from "./notes.ts";
 import { Tasks } from "./tasks.ts";
@@ -106,6 +106,7 @@ export class StoreFiles {
   /** The blobs of each file that was just added, until a write asks for it. By `keyOf`, oldest first. */
   readonly #added = new Map<string, { readonly blobs: readonly BlobRef[]; readonly atMs: number }>();
   #settled: unknown;
+  #settleMs = SETTLE_MS;
   #hasUploaded = false;
 
   private constructor(given: StoreHost, storage: BlobStorage, sizes: Map<string, number>, notes: Notes) {
@@ -373,7 +374,7 @@ export class StoreFiles {
     const { held, holders } = this.#notes;
     const hasWork =
       !this.#blobs.isEmpty || held.size + holders.size > 0 || this.#host.fetchMode() === "always";
-    if (hasWork && !this.#closing.signal.aborted) this.#settling.start(SETTLE_MS);
+    if (hasWork && !this.#closing.signal.aborted) this.#settling.start(this.#settleMs);
   }
 
   /** To be called when the fetch mode has changed, or with a member that has connected. */
@@ -434,6 +435,7 @@ export class StoreFiles {
     const references = this.#host.references();
     if (references === this.#settled) return await this.#notes.save();
     this.#settled = references;
+    this.#settleMs = Math.round(SETTLE_MS * Math.max(1, references.size / SETTLE_FILE_COUNT));
     this.#prefetcher.wake();
     await this.#noteHeld();
     this.#depositor.wake();

@@ -1,12 +1,13 @@
 /** The cost of knowing who holds many files, and that no shortcut counts a file that a member has lost. */
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CHUNK_BYTES, toHex, utf8, type FileRef } from "@lattice/model";
+import { CHUNK_BYTES, sha256, toHex, utf8, type FileRef } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import { system } from "@lattice/system";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { batchesOf } from "../src/disk/batches.ts";
 import { keyOf } from "../src/disk/chunk-list.ts";
-import { BATCH_FILE_COUNT_MAX, POLL_MS } from "../src/limits.ts";
+import { BATCH_FILE_COUNT_MAX, POLL_MS, SETTLE_FILE_COUNT, SETTLE_MS } from "../src/limits.ts";
 import { sharedRuns } from "../src/shared-runs.ts";
 import { heldFrame } from "../src/wire/protocol.ts";
 import { nameOf, NEVER, Team, type Holder } from "./holder.ts";
@@ -233,6 +234,18 @@ it("a member fetches small files together, and reads none of them back", async (
   const lists = files.map(({ hash }) => ({ kind: "get", name: toHex(hash) }));
   expect(ann.requests.slice(0, FILE_COUNT)).toMatchObject(lists);
   for (const file of files) await cat.files.fetcher.fetch(file, { signal: NEVER });
+});
+
+it("a node with more files lists them less often after writes", async () => {
+  const team = new Team();
+  const ann = await team.add("ann");
+  await ann.put(contentOf(0));
+  const length = 4 * SETTLE_FILE_COUNT;
+  team.refer(...Array.from({ length }, (_, at) => ({ hash: sha256(contentOf(at)), size: 1n })));
+  await team.during(pause(team.clock, 2 * SETTLE_MS), SETTLE_MS);
+  const spy = vi.spyOn(team.clock, "after");
+  ann.files.noteWrite();
+  expect(spy.mock.calls.map(([ms]) => ms)).toEqual([4 * SETTLE_MS]);
 });
 
 it("a batch has a limited number of files, and more than a chunk only in a single file", () => {
