@@ -1,11 +1,11 @@
 /** Who must get a new key, and no one else (encryption.md §2). Core. */
 import { bytesKey, compareBytes, sha256All, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { keyInviteId, KeyKind, Role, type SystemState } from "@lattice/systemstore";
+import { keyInviteId, KeyKind, Role, type OpKind, type SystemState } from "@lattice/systemstore";
 import { INVITES_MAX } from "./limits.ts";
 
 /** The recipients depend on nothing else. So nodes with the same basis expect the same wraps. */
-const ABOUT_MEMBERS: ReadonlySet<weaver.SystemOp["op"]["oneofKind"]> = new Set([
+const ABOUT_MEMBERS: ReadonlySet<OpKind | undefined> = new Set([
   "admit",
   "revoke",
   "stepDown",
@@ -17,6 +17,14 @@ const ABOUT_MEMBERS: ReadonlySet<weaver.SystemOp["op"]["oneofKind"]> = new Set([
 
 export function isAboutMembers({ op }: weaver.SystemOp): boolean {
   return ABOUT_MEMBERS.has(op.oneofKind);
+}
+
+/** The ids of all ops about members, in order. */
+export function idsAboutMembers(system: SystemState): IntentionId[] {
+  return system.opIndex
+    .all()
+    .filter(({ kind }) => ABOUT_MEMBERS.has(kind))
+    .map(({ id }) => id);
 }
 
 /** `ids` are those of all ops about members, with or without effect, in order. */

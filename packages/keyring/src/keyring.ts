@@ -25,7 +25,7 @@ import {
 } from "@lattice/model";
 import type { KeySource } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
-import { basisOf, expiriesIn, isAboutMembers, recipientsOf } from "./audience.ts";
+import { basisOf, expiriesIn, idsAboutMembers, recipientsOf } from "./audience.ts";
 import { HeldKeys } from "./held-keys.ts";
 import { toSystemOp } from "./key-op.ts";
 import { KEY_BYTES, OLDER_COUNT_MAX } from "./limits.ts";
@@ -252,11 +252,9 @@ export class Keyring {
   #read(): Epoch {
     const version = this.#source.version();
     if (version !== undefined && version === this.#version) return this.#epoch!;
-    const ids: IntentionId[] = [];
+    const ids = idsAboutMembers(this.#source.system);
     const known = new Map<string, Offer | undefined>();
-    for (const at of this.#source.system.ops()) {
-      if (isAboutMembers(at.op)) ids.push(at.id);
-      if (at.op.op.oneofKind !== undefined) continue;
+    for (const at of this.#source.system.opsOf("unknown")) {
       const name = bytesKey(at.id);
       known.set(name, this.#known.has(name) ? this.#known.get(name) : offerIn(at, this.#find));
     }

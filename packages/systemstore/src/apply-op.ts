@@ -13,7 +13,6 @@ import {
   isGenesis,
   isIdentityKey,
   utf8,
-  verifyIntention,
   type IntentionId,
   type PubKey,
 } from "@lattice/model";
@@ -24,6 +23,7 @@ import { keyInviteId } from "./invite-proof.ts";
 import { isNameTooLong } from "./is-name-too-long.ts";
 import { markUsed } from "./mark-used.ts";
 import { applyInvite } from "./old/invites.ts";
+import { isSignedByAuthor } from "./people/is-signed-by.ts";
 import { mayAdminister, Role } from "./roles.ts";
 import {
   CHILD,
@@ -170,9 +170,11 @@ function applyChildAdd(table: Rows, at: SystemOpAt, child: weaver.ChildAdd, role
   if (!mayAdminister(role)) return VoidReason.childByNonAdmin;
   if (isNameTooLong(child.alias)) return VoidReason.nameTooLong;
   const genesis = decodeIntention(child.genesisBody);
-  if (typeof genesis === "string" || !isGenesis(genesis) || !isIdentityKey(genesis.author))
-    return VoidReason.childMalformed;
-  if (!verifyIntention(genesis.author, genesis.hash, child.genesisSignature))
+  if (
+    typeof genesis === "string" ||
+    !isGenesis(genesis) ||
+    !isSignedByAuthor(genesis, child.genesisSignature)
+  )
     return VoidReason.childMalformed;
   const key = concatBytes(CHILD, genesis.hash);
   if (table.has(key)) return VoidReason.childExists;

@@ -33,6 +33,7 @@ import { damagedState, type StateReader, type StateTable, type StateTx } from "@
 import { isPeopleRaise } from "./agreed.ts";
 import type { Ancestry } from "./ancestry.ts";
 import { applyOp, type Authority, type SystemOpAt } from "./apply-op.ts";
+import { OpIndex } from "./cache/op-index.ts";
 import { isCircleNoteRow } from "./circle-rows.ts";
 import { KeptWrites } from "./kept-writes.ts";
 import { applyRedeem } from "./old/invites.ts";
@@ -66,6 +67,8 @@ export interface FoldContext {
   /** Without it, the store's own members decide, as in a root store. */
   readonly roles?: RoleSource | undefined;
   readonly ancestry: Ancestry;
+  /** A reader of the same tables. Without it, an admission reads all ops. */
+  readonly system?: { readonly opIndex: OpIndex } | undefined;
 }
 
 export interface Folded {
@@ -126,7 +129,8 @@ export function needsRefold(read: StateReader, { id, op }: Pick<SystemOpAt, "id"
 /** Like `foldSystemOp` for each op, but folds again at most once. */
 export function foldNewSystemOps(tx: StateTx, added: readonly SystemOpAt[], context: FoldContext): void {
   const at = added[0]!;
-  const device = added.length === 1 && settleNewDevice(tx, at, context.ancestry);
+  const ops = context.system?.opIndex ?? new OpIndex(tx);
+  const device = added.length === 1 && settleNewDevice(tx, at, { ancestry: context.ancestry, ops });
   if (!device) return foldLateSystemOps(tx, added, context);
   const table = tx.table("system");
   const reason = applyOp(table, at, { ...authorityOf(table, at, context), affiliation: NEW_DEVICE });

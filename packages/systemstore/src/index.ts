@@ -11,6 +11,7 @@ export {
 } from "./agreed.ts";
 export type { Ancestry } from "./ancestry.ts";
 export { faultOfAdmit, type SystemOpAt } from "./apply-op.ts";
+export type { OpKind } from "./cache/op-index.ts";
 export {
   foldAgain,
   foldGenesis,

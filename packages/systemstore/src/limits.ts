@@ -19,7 +19,7 @@ export const CUT_TIPS_MAX = 32;
 /** The devices of one person that get sessions. Each member dials every device. */
 export const DEVICES_MAX = 32;
 export const DEVICE_INVITE_MS = 10 * 60 * 1000;
-/** How many verdicts on consents a process remembers. */
+/** How many verdicts on signatures in system ops a process remembers. */
 export const CONSENT_VERDICTS_MAX = 1 << 16;
 /** A link names the latest change of the members by so many authors. */
 export const LINK_HEADS_MAX = 4;

@@ -1,8 +1,10 @@
 /** Reads the system table of a store: members, invites, children, name and schema (weaver.md §7). Core. */
 import {
+  bytesFromKey,
   bytesKey,
   compareBytes,
   concatBytes,
+  defined,
   equalBytes,
   versioned,
   type Hash,
@@ -10,31 +12,32 @@ import {
   type PubKey,
 } from "@lattice/model";
 import { weaver } from "@lattice/proto";
-import type { StateReader } from "@lattice/store";
+import type { StateReader, StateTx } from "@lattice/store";
 import { agreedNow, LEVEL_BASE, schemaAcceptedBy } from "./agreed.ts";
 import type { SystemOpAt } from "./apply-op.ts";
+import { ChangedRows } from "./cache/changed-rows.ts";
+import { KnownKeys } from "./cache/known-keys.ts";
+import { OpIndex, type IndexedOp, type OpKind } from "./cache/op-index.ts";
 import { isCircleNoteRow } from "./circle-rows.ts";
 import { KeyKind } from "./people/consent.ts";
-import { People, type KnownKey } from "./people/people.ts";
+import type { People } from "./people/people.ts";
+import type { KnownKey } from "./people/place.ts";
 import { Role, type RoleSource } from "./roles.ts";
 import {
   CHILD,
   CUT,
   INVITE,
-  LEVEL_OPS_KEY,
   MEMBER,
   NAME_KEY,
   parse,
-  PEOPLE_KEY,
   PERSON_NAME,
   prefixRange,
   SCHEMA_KEY,
-  STANDING,
   STATUS,
   TICKETS_KEY,
   type RowType,
 } from "./rows.ts";
-import { inviteTerm, leadingTerm, plainStanding, rankOf, type Standing } from "./standing.ts";
+import { inviteTerm, leadingTerm, type Standing } from "./standing.ts";
 
 export interface Member {
   readonly key: PubKey;
@@ -63,35 +66,31 @@ export interface FirstCut extends weaver.Cut {
   readonly by: PubKey;
 }
 
-/** A key with the rows that it was decoded from. */
-interface DecodedKey extends KnownKey {
-  readonly stored: Uint8Array;
-  readonly settled: Uint8Array | undefined;
+/** What is derived from one version of the table. */
+interface Cache {
+  allKeys?: readonly PubKey[];
+  keys?: readonly PubKey[];
+  raises?: readonly weaver.SchemaRaise[];
+  hasTickets?: boolean;
+  lastRemovalId?: Uint8Array;
+  invites?: readonly InviteState[];
+  firstCuts?: readonly FirstCut[];
+  childrenByName?: Map<string, readonly Child[]>;
+  /** It is not opened yet. */
+  name?: string;
 }
 
 /** It also provides the roles of a root store. A *member* is a device: recovery keys and invites have roles, but are not listed. */
 export class SystemState implements RoleSource {
   readonly #read: StateReader;
-  /** Rows that every write or every session reads. Only members are cached, so strangers cannot fill the memory. */
-  readonly #cache: () => {
-    readonly members: Map<string, DecodedKey>;
-    allKeys?: readonly PubKey[];
-    keys?: readonly PubKey[];
-    raises?: readonly weaver.SchemaRaise[];
-    hasLevelOps?: boolean;
-    hasTickets?: boolean;
-    lastRemovalId?: Uint8Array;
-    people?: People | false;
-    invites?: readonly InviteState[];
-    firstCuts?: readonly FirstCut[];
-    childrenByName?: Map<string, readonly Child[]>;
-  };
-  readonly #opsCache: () => { hasCircleNotes?: boolean; acceptedSchema?: number } = versioned(
-    () => this.opsVersion(),
-    () => ({}),
-  );
-  /** All keys as they were last read. A change of the table leaves most of their rows as they are. */
-  #decoded: ReadonlyMap<string, DecodedKey> | undefined;
+  readonly #changedRows: Readonly<Record<string, ChangedRows>>;
+  readonly #knownKeys: KnownKeys;
+  #opIndex: OpIndex;
+  /** By the `bytesKey` of their genesis hashes. Their names are not opened yet. */
+  #childRows: ReadonlyMap<string, weaver.ChildRow> | undefined;
+  /** Rows that every write or every session reads. */
+  readonly #cache: () => Cache;
+  readonly #opsCache: () => { hasCircleNotes?: boolean; acceptedSchema?: number };
 
   /** Turns a name from an op into the one to show. In an encrypted store, that can change while the table does not. */
   readonly openName: (name: string) => string;
@@ -104,7 +103,37 @@ export class SystemState implements RoleSource {
   ) {
     this.#read = read;
     this.openName = openName;
-    this.#cache = versioned(version, () => ({ members: new Map() }));
+    const opsVersion = (): unknown => this.opsVersion();
+    const rows = new ChangedRows(version);
+    const opRows = new ChangedRows(opsVersion);
+    this.#changedRows = { system: rows, "system-ops": opRows };
+    this.#opIndex = new OpIndex(read);
+    this.#knownKeys = new KnownKeys(read, {
+      nameOf: (person) => this.#text(concatBytes(PERSON_NAME, person)),
+      claimedName: (keys) => this.#claimedName(keys),
+      openName,
+    });
+    this.#cache = versioned(version, () => {
+      const changed = rows.take();
+      this.#knownKeys.noteChanged(changed);
+      if (changed?.values().some((row) => row.startsWith(bytesKey(CHILD))) !== false)
+        this.#childRows = undefined;
+      return {};
+    });
+    this.#opsCache = versioned(opsVersion, () => {
+      const changed = opRows.take();
+      if (changed === undefined) this.#opIndex = new OpIndex(read);
+      else this.#opIndex.noteChanged(changed);
+      return {};
+    });
+  }
+
+  /**
+   * `tx` must have the tables that this object reads, and `version` must change with each single write. After writes through the
+   * result, only their rows are read again. After any other change, all are.
+   */
+  track(tx: StateTx): StateTx {
+    return { table: (name) => this.#changedRows[name]?.track(tx.table(name)) ?? tx.table(name) };
   }
 
   roleNow(author: PubKey): Role {
@@ -132,7 +161,7 @@ export class SystemState implements RoleSource {
   }
 
   hasLevelOps(): boolean {
-    return (this.#cache().hasLevelOps ??= this.#table.has(LEVEL_OPS_KEY));
+    return this.#keys.hasLevelOps();
   }
 
   hasPeople(): boolean {
@@ -195,7 +224,7 @@ export class SystemState implements RoleSource {
 
   /** Whether the key is among `members`. */
   isMember(key: PubKey): boolean {
-    return this.devicesOf(key).some((each) => equalBytes(each, key));
+    return this.#people?.isMember(key) ?? this.roleNow(key) !== Role.UNSPECIFIED;
   }
 
   /** Whether the key was admitted once, but has no role now. */
@@ -215,17 +244,22 @@ export class SystemState implements RoleSource {
   /** Much cheaper than `members` in a store without revocations, because it decodes no rows. */
   memberKeys(): readonly PubKey[] {
     if (!this.hasLevelOps()) return this.allKeys();
-    // The people come first, because reading them also lists the keys.
-    this.hasPeople();
-    return (this.#cache().keys ??= this.allKeys().filter((key) => this.isMember(key)));
+    return (this.#cache().keys ??= this.#readMemberKeys());
   }
 
   /** Every key that was ever admitted, of any kind. */
   allKeys(): readonly PubKey[] {
-    return (this.#cache().allKeys ??= Array.from(
-      this.#table.range(prefixRange(MEMBER)),
-      ([key]) => key.slice(MEMBER.length) as PubKey,
-    ));
+    return (this.#cache().allKeys ??= this.hasLevelOps()
+      ? this.keysWhere(() => true)
+      : Array.from(this.#table.range(prefixRange(MEMBER)), ([key]) => key.slice(MEMBER.length) as PubKey));
+  }
+
+  /** Like a filter on `allKeys`, but much faster in a large team, because it looks up no key. */
+  keysWhere(test: (known: Pick<KnownKey, "key" | "role" | "standing">) => boolean): PubKey[] {
+    return this.#keys
+      .all()
+      .filter(test)
+      .map(({ key }) => key);
   }
 
   /** The intention that first admitted a member. */
@@ -314,7 +348,7 @@ export class SystemState implements RoleSource {
 
   /** Searches the ops, because an invite's row must stay as release 0.1 writes it. */
   inviteOp(secretHash: Uint8Array): (weaver.Invite & { readonly id: IntentionId }) | undefined {
-    for (const { id, op, void: reason } of this.ops()) {
+    for (const { id, op, void: reason } of this.opsOf("invite")) {
       const invite = reason === "" && op.op.oneofKind === "invite" ? op.op.invite : undefined;
       if (invite !== undefined && equalBytes(invite.secretHash, secretHash)) return { ...invite, id };
     }
@@ -322,10 +356,10 @@ export class SystemState implements RoleSource {
   }
 
   children(): Child[] {
-    return this.#rows(CHILD, weaver.ChildRow).map(({ suffix, row }) => ({
+    return Array.from(this.#children, ([hash, row]) => ({
       ...row,
       alias: this.openName(row.alias),
-      genesisHash: suffix as Hash,
+      genesisHash: bytesFromKey(hash) as Hash,
     }));
   }
 
@@ -334,20 +368,20 @@ export class SystemState implements RoleSource {
     const byName = (this.#cache().childrenByName ??= new Map());
     const known = byName.get(name);
     if (known !== undefined) return known;
-    const rows = this.#rows(CHILD, weaver.ChildRow);
     const named = this.children().filter(({ alias }) => alias === name);
     // An encrypted name is empty until its key arrives, and the table does not change then.
-    if (rows.every(({ row }) => row.alias === "" || this.openName(row.alias) !== "")) byName.set(name, named);
+    if (this.#children.values().every(({ alias }) => alias === "" || this.openName(alias) !== ""))
+      byName.set(name, named);
     return named;
   }
 
   child(genesisHash: Hash): weaver.ChildRow | undefined {
-    const row = this.#row(concatBytes(CHILD, genesisHash), weaver.ChildRow);
+    const row = this.#children.get(bytesKey(genesisHash));
     return row && { ...row, alias: this.openName(row.alias) };
   }
 
   name(): string {
-    return this.openName(this.#text(NAME_KEY) ?? "");
+    return this.openName((this.#cache().name ??= this.#text(NAME_KEY) ?? ""));
   }
 
   /** The schema of the store type that the members have agreed on. */
@@ -387,7 +421,7 @@ export class SystemState implements RoleSource {
 
   /** The highest schema of which an admin has said that it may give earlier writes other results; 0 if there is none. */
   acceptedSchema(): number {
-    return (this.#opsCache().acceptedSchema ??= Iterator.from(this.ops()).reduce(
+    return (this.#opsCache().acceptedSchema ??= Iterator.from(this.opsOf("setSchema")).reduce(
       (highest, at) => Math.max(highest, schemaAcceptedBy(at)),
       0,
     ));
@@ -395,10 +429,22 @@ export class SystemState implements RoleSource {
 
   /** Whether any op is the note of a circle. */
   hasCircleNotes(): boolean {
-    const rows = (): Iterable<readonly [Uint8Array, Uint8Array]> => this.#read.table("system-ops").range();
-    return (this.#opsCache().hasCircleNotes ??= Iterator.from(rows()).some(([, row]) =>
-      isCircleNoteRow(row),
-    ));
+    return (this.#opsCache().hasCircleNotes ??= this.opIndex.all().some(({ kind }) => kind === "circleNote"));
+  }
+
+  /** It is valid until the ops change. */
+  get opIndex(): OpIndex {
+    this.#opsCache();
+    return this.#opIndex;
+  }
+
+  /** Like `ops`, but reads only those of one kind, or those that pass a test. */
+  *opsOf(wanted: OpKind | ((op: IndexedOp) => boolean)): Iterable<SystemOpAt & { readonly void: string }> {
+    const isWanted = typeof wanted === "string" ? ({ kind }: IndexedOp) => kind === wanted : wanted;
+    for (const { id } of this.opIndex.all().filter(isWanted)) {
+      const { author, op, void: reason } = defined(this.op(id), "the index lists only stored ops");
+      if (op !== undefined) yield { id, author: author as PubKey, op, void: reason };
+    }
   }
 
   /** Yields the system ops in the order of their ids, except the notes of circles. Only `opIds` lists those. */
@@ -414,18 +460,25 @@ export class SystemState implements RoleSource {
     return this.#read.table("system");
   }
 
+  get #keys(): KnownKeys {
+    this.#cache();
+    return this.#knownKeys;
+  }
+
   get #people(): People | undefined {
-    const cache = this.#cache();
-    cache.people ??=
-      this.#table.has(PEOPLE_KEY) &&
-      new People({
-        keys: this.#readAllKeys(),
-        ticketsSinceId: this.#table.get(TICKETS_KEY)?.slice(),
-        nameOf: (person) => this.#text(concatBytes(PERSON_NAME, person)),
-        claimedName: (keys) => this.#claimedName(keys),
-        openName: this.openName,
-      });
-    return cache.people || undefined;
+    return this.#keys.people();
+  }
+
+  get #children(): ReadonlyMap<string, weaver.ChildRow> {
+    this.#cache();
+    return (this.#childRows ??= new Map(
+      this.#rows(CHILD, weaver.ChildRow).map(({ suffix, row }) => [bytesKey(suffix), row]),
+    ));
+  }
+
+  #readMemberKeys(): PubKey[] {
+    const members = this.#people?.members();
+    return this.keysWhere(({ key, role }) => members?.has(key) ?? role !== Role.UNSPECIFIED);
   }
 
   #claimedName(keys: readonly PubKey[]): string {
@@ -435,7 +488,7 @@ export class SystemState implements RoleSource {
       return first !== undefined && !equalBytes(first.id, this.admissionOf(key)!);
     };
     if (!keys.some(isAgain)) return "";
-    const names = [...this.ops()].flatMap(({ author, op: { op } }) =>
+    const names = [...this.opsOf("setMemberName")].flatMap(({ author, op: { op } }) =>
       op.oneofKind === "setMemberName" && keys.some((key) => equalBytes(key, author)) ? op.setMemberName : [],
     );
     return (names.findLast(({ isOfPerson }) => isOfPerson) ?? names.at(-1))?.name ?? "";
@@ -468,8 +521,9 @@ export class SystemState implements RoleSource {
   }
 
   get #lastRemovalId(): Uint8Array {
-    return (this.#cache().lastRemovalId ??= this.allKeys()
-      .flatMap((key) => this.standingOf(key)!.terms.filter(({ kind }) => kind !== KeyKind.INVITE))
+    return (this.#cache().lastRemovalId ??= this.#keys
+      .all()
+      .flatMap(({ standing }) => standing.terms.filter(({ kind }) => kind !== KeyKind.INVITE))
       .flatMap(({ revocations }) => revocations.filter(({ cut, role }) => cut && role === Role.UNSPECIFIED))
       .reduce<Uint8Array>((last, { id }) => (compareBytes(id, last) > 0 ? id : last), new Uint8Array(0)));
   }
@@ -484,38 +538,7 @@ export class SystemState implements RoleSource {
   }
 
   #member(key: PubKey): KnownKey | undefined {
-    const { members } = this.#cache();
-    const name = bytesKey(key);
-    const cached = members.get(name);
-    if (cached !== undefined) return cached;
-    const stored = this.#table.get(concatBytes(MEMBER, key));
-    if (stored === undefined) return undefined;
-    const settled = this.hasLevelOps() ? this.#table.get(concatBytes(STANDING, key)) : undefined;
-    const known = decodeKey({ key, stored: stored.slice(), settled: settled?.slice() });
-    members.set(name, known);
-    return known;
-  }
-
-  /** Two scans cost much less than two lookups for each key. */
-  #readAllKeys(): KnownKey[] {
-    const cache = this.#cache();
-    const standings = new Map<string, Uint8Array>();
-    for (const [row, value] of this.#table.range(prefixRange(STANDING)))
-      standings.set(bytesKey(row).slice(STANDING.length), value);
-    const all = Array.from(this.#table.range(prefixRange(MEMBER)), ([row, stored]) => {
-      const key = row.slice(MEMBER.length) as PubKey;
-      const name = bytesKey(key);
-      const last = this.#decoded?.get(name);
-      const settled = standings.get(name);
-      const isSame =
-        last?.settled && settled && equalBytes(last.settled, settled) && equalBytes(last.stored, stored);
-      const known = isSame ? last : decodeKey({ key, stored: stored.slice(), settled: settled?.slice() });
-      cache.members.set(name, known);
-      return known;
-    });
-    this.#decoded = cache.members;
-    cache.allKeys ??= all.map(({ key }) => key);
-    return all;
+    return this.#keys.get(key);
   }
 
   #row<Row>(key: Uint8Array, type: RowType<Row>): Row | undefined {
@@ -530,12 +553,6 @@ export class SystemState implements RoleSource {
       row: parse(type, value.slice()),
     }));
   }
-}
-
-function decodeKey({ key, stored, settled }: Pick<DecodedKey, "key" | "stored" | "settled">): DecodedKey {
-  const row = parse(weaver.MemberRow, stored);
-  const standing = settled ? parse(weaver.Standing, settled) : plainStanding(row.grants);
-  return { ...row, key, stored, settled, standing, role: rankOf(standing).role };
 }
 
 function toChange({ id, by }: Pick<weaver.Grant, "id" | "by">, kind: RoleChange["kind"]): RoleChange {

@@ -4,36 +4,12 @@ import { fuzzRuns, MemoryState } from "@lattice/testkit";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { SystemScript } from "../../../test/harness/system-script.ts";
+import { OpIndex } from "../src/cache/op-index.ts";
 import { foldAgain, SYSTEM_TABLES, SystemState } from "../src/index.ts";
 import { settleNewDevice } from "../src/people/new-device.ts";
+import { anyStep, TEAM } from "./any-step.ts";
 
-const TEAM = `ann admit ben admin; ann admit cy reader; l: ben admit key admin person=ben kind=recovery
-  ben admit token writer person=ben kind=invite uses=2; token use pad writer person=ben; r: ann revoke gone none`;
-const PEOPLE = { ann: "ann", ben: "ben", key: "ben", cy: "cy", token: "ben", pad: "ben", a: "ben", b: "ann" };
 const RECOVERY = "key admit new reader person=ben";
-
-const anyKey = fc.constantFrom(...Object.keys(PEOPLE), "c", "d");
-const anyStep = fc
-  .tuple(
-    fc.constantFrom(...Object.entries(PEOPLE)),
-    anyKey,
-    fc.constantFrom("a", "b", "c", "d", "e", "f", "g", "h"),
-    fc.constantFrom("reader", "reader", "writer", "admin", "owner"),
-  )
-  .chain(([[by, person], other, added, role]) => {
-    const admit = `${by} admit ${added} ${role} person=${person}`;
-    const options = ["before=l", "after=r", "signer=cy", "kind=recovery", "kind=invite uses=1", "invite=i"];
-    // prettier-ignore
-    const others = [
-      ...options.map((option) => `${admit} ${option}`), `${admit} device=${other}`,
-      `${by} admit ${added} ${role} person=${other}`, `${by} admit ${other} ${role} person=${person}`,
-      `${by} admit ${other} ${role}`, `${by} use ${added} ${role} person=${person}`,
-      `${by} revoke ${other} none`, `${by} revoke ${other} reader keeps=nothing`, `${by} close token none`,
-      `${by} step-down none`, `${by} name-person x`, `${by} name-device y`, `${by} cut gone r`,
-      `${by} invite i reader`, `${by} redeem ${other} invite=i`, "ann raise 4", "rollback", "rollback",
-    ];
-    return fc.oneof(fc.constant(admit), fc.constantFrom(...others));
-  });
 
 it("any ops and rollbacks leave the rows of the full fold", () => {
   let shortCount = 0;
@@ -66,7 +42,8 @@ function check(steps: readonly string[], level: number): number {
   for (const step of steps) {
     if (step !== "rollback") {
       earlier.push(new MemoryState(SYSTEM_TABLES, tables.rows()));
-      if (settleNewDevice(earlier.at(-1)!, script.play(step).steps.at(-1)!, context.ancestry))
+      const before = earlier.at(-1)!;
+      if (settleNewDevice(before, script.play(step).steps.at(-1)!, { ...context, ops: new OpIndex(before) }))
         shortCount += 1;
     } else if (earlier.length > 0) {
       for (const [name, key] of tables.rows()) tables.table(name).delete(key);

@@ -26,17 +26,24 @@ export interface Named extends Pick<Member, "key" | "name"> {
 }
 
 export function namedIn(system: SystemState, members: readonly Member[]): Named[] {
-  return members.map(({ key, name }) => ({
-    key,
-    name,
-    person: system.personOf(key),
-    personName: system.personName(key),
-    fullName: fullNameOf(system, key),
-    personKeys: [
-      system.personOf(key),
+  // A person can have thousands of keys, so they are searched once for all its devices.
+  const keysByPerson = new Map<string, readonly PubKey[]>();
+  return members.map(({ key, name }) => {
+    const person = system.personOf(key);
+    const personKeys = keysByPerson.get(bytesKey(person)) ?? [
+      person,
       ...system.keysOf(key).filter((each) => system.kindOf(each) === KeyKind.RECOVERY),
-    ],
-  }));
+    ];
+    keysByPerson.set(bytesKey(person), personKeys);
+    return {
+      key,
+      name,
+      person,
+      personName: system.personName(key),
+      fullName: fullNameOf(system, key),
+      personKeys,
+    };
+  });
 }
 
 /** Like `findPerson`. Also takes the whole key of a phrase, which is all that is left of a person whose devices have signed out. */

@@ -5,6 +5,7 @@
  */
 import type { Store } from "@lattice/kernel";
 import { compareBytes, fromHex, toHex, type Hash, type IntentionId, type PubKey } from "@lattice/model";
+import { Role } from "@lattice/systemstore";
 import { passOf } from "../team-record.ts";
 import type { Ending } from "./endings.ts";
 
@@ -41,8 +42,9 @@ export function barsIn({ system }: Store, nowMs: number): KeyBar[] {
         }
       : [],
   );
-  const keys = system.allKeys().flatMap((key): KeyBar | [] => {
-    const change = system.isFormerMember(key) ? removalOf(system, key) : undefined;
+  const formerKeys = system.keysWhere(({ role }) => role === Role.UNSPECIFIED);
+  const keys = formerKeys.flatMap((key): KeyBar | [] => {
+    const change = removalOf(system, key);
     if (change === undefined) return [];
     const op = system.op(system.admissionOf(key)!)?.op?.op;
     const tag = op?.oneofKind === "admit" ? op.admit.box?.tag : undefined;

@@ -95,7 +95,7 @@ export function isBetter(other: Checkpoint, own: Checkpoint | undefined): boolea
 /** Reads the checkpoints of all stores below a root, by the `bytesKey` of their genesis hashes. */
 export function readCheckpoints({ system, projection }: Replica): Map<string, Checkpoints> {
   const byStore = new Map<string, Checkpoints>();
-  for (const { id, author, op } of system.ops()) {
+  for (const { id, author, op } of system.opsOf("unknown")) {
     const given = checkpointIn(op);
     const standing = given && system.standingOf(author);
     // Any writer can sign such an op. Only those of admins, present or former, are kept.

@@ -124,7 +124,7 @@ export class Corrections {
     const metadata = this.#options.metadata();
     const sums = metadata.pendingSums();
     const done = this.#options.storage.transaction((table) => {
-      const corrected = change(systemTx(table, sums), table);
+      const corrected = change(this.#options.system.track(systemTx(table, sums)), table);
       const { restarts, systemWseq = metadata.cursor.systemWseq } = corrected;
       if (restarts) forgetApp(sums, this.#options.type);
       const wseq = restarts ? 0 : metadata.cursor.wseq;

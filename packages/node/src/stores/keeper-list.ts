@@ -111,8 +111,7 @@ export class KeeperList {
     const named = new Map<string, Added>();
     const ever = new Map<string, true | PubKey>();
     let changeId: IntentionId | undefined;
-    for (const at of system.ops()) {
-      if (at.op.op.oneofKind !== undefined) continue;
+    for (const at of system.opsOf("unknown")) {
       if (!this.#decoded.has(bytesKey(at.id))) this.#decoded.set(bytesKey(at.id), changeIn(at.op));
       const change = this.#decoded.get(bytesKey(at.id));
       if (change === undefined) continue;

@@ -150,7 +150,7 @@ export function timeOf(id: Uint8Array): number {
 
 function readAll(members: SystemState): Map<string, Revocation> {
   const found = new Map<string, Revocation>();
-  for (const member of members.allKeys()) {
+  for (const member of members.keysWhere(({ standing }) => standing.revocations.length > 0)) {
     const terms = members.standingOf(member)!.terms.filter(isOfDevice);
     for (const { name, cut, ...revocation } of terms.flatMap(({ revocations }) => revocations)) {
       const id = revocation.id as IntentionId;

@@ -102,12 +102,11 @@ function boxFromOwnPerson(system: SystemState, key: PubKey): weaver.Admit["box"]
 /** For each recovery key, the first admission with a box by a key of the same person, even if it does not count. */
 function readBoxIds(system: SystemState): Map<string, IntentionId> {
   const ids = new Map<string, IntentionId>();
-  for (const { id, author, op } of system.ops()) {
+  for (const { id, author, op } of system.opsOf(({ hasBox }) => hasBox)) {
     const admit = admitIn(op);
     if (!admit?.box || ids.has(bytesKey(admit.member))) continue;
     if (equalBytes(system.personOf(author), system.personOf(admit.member as PubKey)))
-      // The id is copied, because a cached view would keep the storage's buffer in memory.
-      ids.set(bytesKey(admit.member), id.slice() as IntentionId);
+      ids.set(bytesKey(admit.member), id);
   }
   return ids;
 }
