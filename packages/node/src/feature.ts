@@ -49,7 +49,10 @@ interface Handlers {
   onReopened(store: Store): Work;
   /** The members or statuses in a store may be different. This must not write, because the disk may be full. */
   onMembersChanged(store: Store): Work;
-  /** Comes later, for that store and each one below it, when all of them reflect the change. This may write. */
+  /**
+   * Comes later, for that store and each one below it, when all of them reflect the change. This may write. If the store has only
+   * added children, it comes alone, and only for the store and those.
+   */
   onSystemChanged(store: Store): Work;
   /** This node has written an invite. Its token is made after the handlers. */
   onInvited(root: Store): Work;

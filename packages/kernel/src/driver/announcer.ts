@@ -1,5 +1,5 @@
 /** Tells the listeners and streams of one store what has happened to it, once that is durable. */
-import { assert, type Broadcast, type LatticeError, type PubKey } from "@lattice/model";
+import { assert, type Broadcast, type Hash, type LatticeError, type PubKey } from "@lattice/model";
 import type { Change, Gap } from "@lattice/store";
 import type { Projected } from "../state/projection.ts";
 import type { Outcome, Replica } from "../core/replica.ts";
@@ -10,7 +10,8 @@ export interface StoreListener {
   witnessed?(wseq: number): void;
   /** Withheld writes of this node may now be sent, from sequence number `fromSeq` on. */
   released?(fromSeq: number): void;
-  systemChanged?(): void;
+  /** `addedChildren` is set if the only change is that the children with these genesis hashes may have been added. */
+  systemChanged?(addedChildren?: readonly Hash[]): void;
   /** The log or the state was rolled back, so the system table is an earlier one, or was for a moment. */
   takenBack?(): void;
   forked?(author: PubKey): void;
@@ -46,16 +47,16 @@ export class Announcer {
 
   /** Reports the outcomes of one flush, which made the log durable up to `wseq`. */
   flushed(outcomes: readonly Outcome[], wseq: number): void {
-    let systemChanged = false;
+    const systemSteps: Projected[] = [];
     for (const { report, projected } of outcomes) {
       for (const author of report.forkers) this.#tell((listener) => listener.forked?.(author));
       for (const step of projected) {
         assert(step.wseq <= wseq, "a write is on disk before it is reported");
-        systemChanged ||= step.systemChanged;
+        if (step.systemChanged) systemSteps.push(step);
         this.#publish(step);
       }
     }
-    if (systemChanged) this.#tell((listener) => listener.systemChanged?.());
+    if (systemSteps.length > 0) this.#reportSystemChange(systemSteps);
     this.#reportPause();
     this.#tell((listener) => listener.witnessed?.(wseq));
   }
@@ -78,6 +79,12 @@ export class Announcer {
 
   failed(error: LatticeError): void {
     this.#tell((listener) => listener.failed?.(error));
+  }
+
+  #reportSystemChange(steps: readonly Projected[]): void {
+    const lists = steps.map(({ addedChildren }) => addedChildren);
+    const addedChildren = lists.every((list) => list !== undefined) ? lists.flat() : undefined;
+    this.#tell((listener) => listener.systemChanged?.(addedChildren));
   }
 
   #reportPause(): void {

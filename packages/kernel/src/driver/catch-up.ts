@@ -193,7 +193,7 @@ export class CatchUp {
       // Listeners read the whole state again. The events of a long log would not fit into memory.
       if (!more) {
         const { wseq } = replica.log.head;
-        await onEnd({ ...projected, events: [], systemChanged, restarted: true });
+        await onEnd({ ...projected, events: [], systemChanged, addedChildren: undefined, restarted: true });
         // A late write may have arrived meanwhile.
         if (!this.#isRebuilding || replica.log.head.wseq <= wseq) break;
       }

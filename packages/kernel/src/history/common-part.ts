@@ -40,7 +40,7 @@ export function commonPart(
   const all = (1n << BigInt(holders.length)) - 1n;
   const tips: Tip[] = [];
   let restCount = 0;
-  const ownTips = log.tipsOf(author).filter(({ seq }) => seq > 0);
+  const ownTips = log.cachedTipsOf(author).filter(({ seq }) => seq > 0);
   const chain = new ChainWalk(log, author);
   const marks = markLevels(chain, ownTips, holders);
   const markedSeqs = [...marks.keys()].sort((a, b) => a - b);
@@ -74,6 +74,7 @@ export function commonPart(
 
 /** Whether `tip` is `earlier` or follows it in their author's chain. Both must be in the log or covered. */
 export function descendsFrom(log: WitnessLog, tip: Tip, earlier: Tip): boolean {
+  if (tip.seq === earlier.seq && equalBytes(tip.id, earlier.id)) return true;
   if ((log.coverage?.topSeq(tip.author) ?? 0) > 0) return new Lineage(log).precedes(earlier, tip);
   if (tip.seq < earlier.seq || log.wseqOf(tip.id)! < log.wseqOf(earlier.id)!) return false;
   const [, next] = log.chain(earlier.author, earlier.seq);

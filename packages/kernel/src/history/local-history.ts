@@ -78,6 +78,8 @@ export class LocalHistory {
   /** Whether the write is covered, or in the log with this author and sequence number. */
   holds(write: Tip): boolean {
     if (this.#log.coverage?.covers(write) === true) return true;
+    const isWrite = ({ seq, id }: Tip): boolean => seq === write.seq && equalBytes(id, write.id);
+    if (this.#log.cachedTipsOf(write.author).some(isWrite)) return true;
     const intention = this.#log.get(write.id)?.intention;
     return intention?.seq === write.seq && equalBytes(intention.author, write.author);
   }
@@ -89,7 +91,7 @@ export class LocalHistory {
 
   /** The latest write of each author, or of one. An author that forked has several. */
   tips(author?: PubKey): Tip[] {
-    return author ? this.#log.tipsOf(author) : this.#log.tips();
+    return author ? [...this.#log.cachedTipsOf(author)] : this.#log.tips();
   }
 
   /** Like `tips`, for the writes that are on disk. */

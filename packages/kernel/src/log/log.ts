@@ -84,6 +84,10 @@ export class WitnessLog {
     () => this.#table("tips").version,
     () => Array.from(this.#table("tips").range(), ([key, row]) => decodeTip(key, row)).sort(compareTips),
   );
+  readonly #tipsByAuthor = versioned(
+    () => this.#table("tips").version,
+    () => new Map<string, readonly Tip[]>(),
+  );
 
   constructor(storage: Storage) {
     this.#storage = storage;
@@ -255,6 +259,16 @@ export class WitnessLog {
       decodeTip(key, each),
     );
     return tips.sort((a, b) => compareBytes(a.id, b.id));
+  }
+
+  /** Like `tipsOf`, for callers that ask again and again. It lets the files of an idle store stay closed. */
+  cachedTipsOf(author: PubKey): readonly Tip[] {
+    const cache = this.#tipsByAuthor();
+    const key = bytesKey(author);
+    const tips = cache.get(key) ?? this.tipsOf(author);
+    // Peers can name any author, and must not fill the memory.
+    if (tips.length > 0) cache.set(key, tips);
+    return tips;
   }
 
   /** Equal on two nodes if and only if their tips are equal. */

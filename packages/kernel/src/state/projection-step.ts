@@ -5,7 +5,9 @@
 import {
   assert,
   compareBytes,
+  decodeIntention,
   isGenesis,
+  type Hash,
   type Intention,
   type IntentionId,
   type PubKey,
@@ -65,6 +67,8 @@ export class ProjectionStep {
   #awaitsSnapshot = false;
   latestOp: IntentionId;
   systemChanged = false;
+  /** See `Projected.addedChildren`. Undefined after any other change of the system table. */
+  addedChildren: Hash[] | undefined = [];
   /** Set if the verdict on a projected op changed, so that the store type's part must be rebuilt. */
   restart = false;
   /** Set if projected writes were applied again with another role. */
@@ -95,7 +99,7 @@ export class ProjectionStep {
       ...options,
       layout: () => layoutUnder((this.#raises ??= this.#state.raises()), options),
     });
-    this.#system = systemTx(options.table, options.sums);
+    this.#system = options.system.track(systemTx(options.table, options.sums));
     this.#state = options.system;
   }
 
@@ -186,12 +190,17 @@ export class ProjectionStep {
       this.#standings.reviewAll(this.#meta, this.wseq);
     }
     this.systemChanged = true;
+    this.addedChildren = undefined;
     return true;
   }
 
   #systemOp({ id, author }: Intention, { op, wseq }: { op: weaver.SystemOp; wseq: number }): boolean {
     this.systemChanged = true;
-    if (needsRefold(this.#system, { id, op })) return this.#foldAhead(wseq);
+    const isRefolding = needsRefold(this.#system, { id, op });
+    const child = isRefolding ? undefined : childAddedBy(op);
+    if (child === undefined) this.addedChildren = undefined;
+    else this.addedChildren?.push(child);
+    if (isRefolding) return this.#foldAhead(wseq);
     const before = this.#state.raises();
     foldSystemOp(this.#system, { id, author, op }, this.#context);
     if (op.op.oneofKind === "admit" && this.#state.standingOf(op.op.admit.member as PubKey) !== undefined)
@@ -279,4 +288,10 @@ export function genesisAt(
     root: parent.length === 0,
     ...(isByRecoveryKey && { kind: KeyKind.RECOVERY }),
   };
+}
+
+/** The genesis hash of the child that an op lists, whether or not the op has an effect. */
+function childAddedBy({ op }: weaver.SystemOp): Hash | undefined {
+  const genesis = op.oneofKind === "childAdd" ? decodeIntention(op.childAdd.genesisBody) : undefined;
+  return typeof genesis === "object" ? genesis.hash : undefined;
 }

@@ -98,6 +98,8 @@ export interface Projected {
   readonly cuts?: Uint8Array | undefined;
   /** Whether members, names, children or other system data may have changed. */
   readonly systemChanged: boolean;
+  /** Set if the only change of the system data is that these children may have been added. */
+  readonly addedChildren?: readonly Hash[] | undefined;
   /** Whether the store type's part has changed in ways that the events do not show, as when it is rebuilt. */
   readonly restarted: boolean;
 }
@@ -151,12 +153,12 @@ export class Projection {
     if (options.log.windowMs !== undefined) assertUnordered(options.type);
     if (options.log.snapshot !== undefined) assertReadable(options.log.snapshot, options.type);
     this.lineage = new Lineage(options.log);
-    this.#context = { roles: options.roles, ancestry: this.lineage };
     this.system = new SystemState(
       this.#storage,
       () => this.#storage.table("system").version,
       (name) => this.#type.cipher?.openName(name) ?? name,
     );
+    this.#context = { roles: options.roles, ancestry: this.lineage, system: this.system };
     this.#standings = new AppliedStandings({
       hasPeople: options.type.allows !== undefined || options.type.tracksPeople === true,
       log: options.log,
@@ -449,11 +451,11 @@ export class Projection {
       return { step, cursor: this.#metadata.write(table, sums, cursor) };
     });
     this.#metadata.keep(done.cursor, sums);
-    const { events, systemChanged, restart, hasReapplied, missingSchema } = done.step;
+    const { events, systemChanged, addedChildren, restart, hasReapplied, missingSchema } = done.step;
     this.#missingSchema = restart ? undefined : missingSchema;
     if (systemChanged) this.#reviewPause();
     if (this.cursor.wseq === head) this.#isSearching = false;
-    return this.#outcome({ events, systemChanged, restarted: restart || hasReapplied });
+    return this.#outcome({ events, systemChanged, addedChildren, restarted: restart || hasReapplied });
   }
 
   #transaction<T>(body: (table: (name: string) => Table) => T): T {
@@ -626,8 +628,9 @@ export class Projection {
   #outcome({
     events,
     systemChanged,
+    addedChildren,
     restarted,
-  }: Pick<Projected, "events" | "systemChanged" | "restarted">): Projected {
+  }: Pick<Projected, "events" | "systemChanged" | "addedChildren" | "restarted">): Projected {
     if (restarted) this.#restartCount += 1;
     // Listeners that learn of a revocation ask the state which writes are cut, so it must have all.
     if (restarted || systemChanged) this.replays.endDeferral();
@@ -635,6 +638,7 @@ export class Projection {
     return {
       events,
       systemChanged,
+      addedChildren,
       restarted,
       wseq,
       chainHash: this.#log.chainHashAt(wseq),

@@ -85,8 +85,7 @@ export class Connector {
   }
 
   sessions(store?: Store): SyncSession[] {
-    const sessions = this.#peerings.sessions();
-    return store === undefined ? sessions : sessions.filter((session) => session.store === store);
+    return store === undefined ? this.#peerings.sessions() : [...this.#peerings.sessionsAbout(store)];
   }
 
   sessionsWith(peer: PubKey): readonly SyncSession[] {
@@ -193,7 +192,8 @@ export class Connector {
       peering.notBeforeMs = 0;
       this.#maybeDial(peering);
     }
-    this.evaluate();
+    // A wait retries each child of a family. An evaluation looks at all stores, and a child needs it only for further peers.
+    if (store.parent === undefined || peers.length >= DIALS_AT_ONCE_MAX) this.evaluate();
   }
 
   /** Waits for a session with a peer. Returns undefined if the next attempt fails or the signal aborts. */
@@ -365,7 +365,8 @@ export class Connector {
   #ended(peering: Peering, session: SyncSession, end: SessionEnd): void {
     if (peering.session === session) this.#noteEnd(peering, session, end);
     void this.#options.features.emit("onSessionEnded", session);
-    this.evaluate();
+    // An evaluation looks at all stores. No other peering depends on that of a child, and its own next dial has the timer.
+    if (peering.store.parent === undefined) this.evaluate();
   }
 
   #noteEnd(peering: Peering, session: SyncSession, end: SessionEnd): void {

@@ -29,6 +29,8 @@ export class Peerings {
   readonly #connected = new Set<Peering>();
   /** A cache for `sessionsWith`. */
   #sessionsByPeer: Map<string, SyncSession[]> | undefined;
+  /** A cache for `sessionsAbout`. */
+  #sessionsByStore: Map<Store, SyncSession[]> | undefined;
 
   constructor(options: PeeringsOptions) {
     this.#options = options;
@@ -97,8 +99,13 @@ export class Peerings {
     return this.#sessionsByPeer.get(bytesKey(peer)) ?? [];
   }
 
+  sessionsAbout(store: Store): readonly SyncSession[] {
+    this.#sessionsByStore ??= Map.groupBy(this.sessions(), (session) => session.store);
+    return this.#sessionsByStore.get(store) ?? [];
+  }
+
   setSession(peering: Peering, session: SyncSession | undefined): void {
-    this.#sessionsByPeer = undefined;
+    this.#dropCaches();
     peering.session = session;
     if (session === undefined) this.#connected.delete(peering);
     else this.#connected.add(peering);
@@ -130,10 +137,15 @@ export class Peerings {
     const removed = this.all().filter(isUnwanted);
     for (const peering of removed) {
       this.#peerings.delete(peeringKey(peering.store, peering.peer));
-      if (this.#connected.delete(peering)) this.#sessionsByPeer = undefined;
+      if (this.#connected.delete(peering)) this.#dropCaches();
       disconnect(peering);
     }
     return removed;
+  }
+
+  #dropCaches(): void {
+    this.#sessionsByPeer = undefined;
+    this.#sessionsByStore = undefined;
   }
 
   /** For a child store, the peering of its root with the same peer. */

@@ -106,6 +106,8 @@ export class ClockRepair implements NodeFeature {
     if (!startup.isDone) return;
     if (check.isRight === undefined) await this.#ask(root);
     if (check.isRight !== true) return;
+    // The clock has seen every timestamp of the family. Each session calls this, so it must not look at every store.
+    if (hlc.last <= latestAccepted(this.#options.clock.now())) return;
     this.#setBack(root);
     // Without a connected member, the writes cannot be sent anyway.
     if (this.#liveSessions(root).length === 0) return;
@@ -119,7 +121,6 @@ export class ClockRepair implements NodeFeature {
   #setBack(root: Store): void {
     const { hlc } = this.#clockOf(root);
     const after = latestAccepted(this.#options.clock.now());
-    if (hlc.last <= after) return;
     const newest = greatest(this.#family(root).map(newestOf));
     if (newest <= after) hlc.reset(newest);
   }
