@@ -1,6 +1,8 @@
 /** `pnpm bench`: measures performance on this machine. It prints figures and asserts nothing. */
 import { cpus } from "node:os";
+import { benchAdmissions } from "./growth/admissions.ts";
 import { benchBrowser } from "./mesh/browser.ts";
+import { benchChildren } from "./growth/children.ts";
 import { benchCli } from "./cli.ts";
 import { benchCluster } from "./cluster.ts";
 import { benchDurablePut } from "./mesh/durable-put.ts";
@@ -50,6 +52,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   ordered: benchOrdered,
   text: benchText,
   members: benchMembers,
+  children: benchChildren,
   people: benchPeople,
   encryption: benchEncryption,
   keeper: benchKeeper,
@@ -58,6 +61,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   group: benchGroup,
   circles: benchCircles,
   neighbours: benchNeighbours,
+  admissions: benchAdmissions,
   push: benchPush,
   idle: benchIdle,
   stores: benchStores,
