@@ -38,7 +38,7 @@ import { isCircleNoteRow } from "./circle-rows.ts";
 import { KeptWrites } from "./kept-writes.ts";
 import { applyRedeem } from "./old/invites.ts";
 import { Affiliations } from "./people/affiliations.ts";
-import { settleNewDevice } from "./people/new-device.ts";
+import { settleNewKey } from "./people/new-key.ts";
 import { mayWrite, Role, type RoleSource } from "./roles.ts";
 import {
   CUT,
@@ -83,13 +83,6 @@ type Settled = Pick<SettledMembers, "verdicts"> & Partial<Pick<SettledMembers, "
 const NOTHING = new Uint8Array(0);
 /** The authority of an op that had an effect when a snapshot replaced it. */
 const COVERED: Authority = { granted: Role.OWNER, role: Role.OWNER, isInRoot: false };
-const NEW_DEVICE = {
-  kind: weaver.KeyKind.UNSPECIFIED,
-  counts: true,
-  isTicket: false,
-  isUse: false,
-  isRival: false,
-};
 const SETTLED_KINDS: ReadonlySet<string | undefined> = new Set(["revoke", "stepDown", "cut", "redeem"]);
 const GRANTING_KINDS: ReadonlySet<string | undefined> = new Set(["admit", "invite"]);
 
@@ -130,11 +123,11 @@ export function needsRefold(read: StateReader, { id, op }: Pick<SystemOpAt, "id"
 export function foldNewSystemOps(tx: StateTx, added: readonly SystemOpAt[], context: FoldContext): void {
   const at = added[0]!;
   const ops = context.system?.opIndex ?? new OpIndex(tx);
-  const device = added.length === 1 && settleNewDevice(tx, at, { ancestry: context.ancestry, ops });
-  if (!device) return foldLateSystemOps(tx, added, context);
+  const key = added.length === 1 && settleNewKey(tx, at, { ancestry: context.ancestry, ops });
+  if (!key) return foldLateSystemOps(tx, added, context);
   const table = tx.table("system");
-  const reason = applyOp(table, at, { ...authorityOf(table, at, context), affiliation: NEW_DEVICE });
-  table.put(concatBytes(STANDING, device.member), weaver.Standing.toBinary(device.standing));
+  const reason = applyOp(table, at, { ...authorityOf(table, at, context), affiliation: key.affiliation });
+  table.put(concatBytes(STANDING, key.member), weaver.Standing.toBinary(key.standing));
   tx.table("system-ops").put(at.id, weaver.OpRow.toBinary({ author: at.author, op: at.op, void: reason }));
 }
 

@@ -23,7 +23,11 @@ export const anyStep = fc
       `${by} admit ${other} ${role}`, `${by} use ${added} ${role} person=${person}`,
       `${by} revoke ${other} none`, `${by} revoke ${other} reader keeps=nothing`, `${by} close token none`,
       `${by} step-down none`, `${by} name-person x`, `${by} name-device y`, `${by} cut gone r`,
+      `${added} use ${other} reader person=${other}`, `${added} use ${other} reader person=${person}`,
       `${by} invite i reader`, `${by} redeem ${other} invite=i`, "ann raise 4", "rollback", "rollback",
     ];
-    return fc.oneof(fc.constant(admit), fc.constantFrom(...others));
+    const tickets = [person, added].map(
+      (each) => `${by} admit ${added} ${role} person=${each} kind=invite uses=1`,
+    );
+    return fc.oneof(fc.constantFrom(admit, admit, ...tickets), fc.constantFrom(...others));
   });

@@ -36,7 +36,7 @@ it("any ops and rollbacks leave the answers of a fresh reader of the full fold",
         team.expectFreshAnswers();
       },
     ),
-    fuzzRuns(25),
+    fuzzRuns(60),
   );
 });
 

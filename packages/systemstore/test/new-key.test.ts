@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import { SystemScript } from "../../../test/harness/system-script.ts";
 import { OpIndex } from "../src/cache/op-index.ts";
 import { foldAgain, SYSTEM_TABLES, SystemState } from "../src/index.ts";
-import { settleNewDevice } from "../src/people/new-device.ts";
+import { settleNewKey } from "../src/people/new-key.ts";
 import { anyStep, TEAM } from "./any-step.ts";
 
 const RECOVERY = "key admit new reader person=ben";
@@ -28,6 +28,12 @@ it.each([
   [`new name-person x; ${RECOVERY}`, 0],
   [`ann revoke key reader; ${RECOVERY}`, 0],
   ["pad admit new reader person=ben", 0],
+  ["ann admit new writer person=new kind=invite uses=1", 1],
+  ["cy admit new reader person=cy kind=invite uses=1", 1],
+  ["cy admit new reader person=new kind=invite uses=1", 0],
+  ["ben admit new owner person=new kind=invite uses=1", 0],
+  ["ann admit new writer person=new kind=invite", 0],
+  ["ann revoke ben none keeps=nothing; ann admit new writer person=new kind=invite uses=1", 0],
   ["ann step-down none; ann admit new owner person=ann", 0],
 ])("%s takes the shortcut %i times", (steps, count) => {
   expect(check(steps.split("; "), 4)).toBe(count);
@@ -43,7 +49,7 @@ function check(steps: readonly string[], level: number): number {
     if (step !== "rollback") {
       earlier.push(new MemoryState(SYSTEM_TABLES, tables.rows()));
       const before = earlier.at(-1)!;
-      if (settleNewDevice(before, script.play(step).steps.at(-1)!, { ...context, ops: new OpIndex(before) }))
+      if (settleNewKey(before, script.play(step).steps.at(-1)!, { ...context, ops: new OpIndex(before) }))
         shortCount += 1;
     } else if (earlier.length > 0) {
       for (const [name, key] of tables.rows()) tables.table(name).delete(key);
