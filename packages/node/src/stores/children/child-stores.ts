@@ -19,6 +19,10 @@ export interface ChildStore {
 
 /** The children that the parent lists, and those that only this node has. */
 export function childrenOf(parent: Entry, catalog: StoreCatalog): ChildStore[] {
+  const listed = parent.store?.system.children() ?? [];
+  const held = catalog.directlyBelow(parent);
+  // Most stores have none, and each wait for copies walks the whole family.
+  if (listed.length + held.length === 0) return [];
   const members = catalog.rootAbove(parent.row)?.store?.system;
   const above = catalog.pathOf(parent);
   const childOf = (hash: Hash, name: string, entry?: Entry): ChildStore => {
@@ -26,12 +30,9 @@ export function childrenOf(parent: Entry, catalog: StoreCatalog): ChildStore[] {
     const status = statusOf(members?.hasLevelOps() === true ? members.statusOf(hash)?.status : undefined);
     return { id, genesisHash: hash, name, path: `${above}/${name || shortForm(id)}`, status, entry };
   };
-  const absent = (parent.store?.system.children() ?? []).filter(
-    ({ genesisHash }) => catalog.byGenesis(genesisHash) === undefined,
-  );
+  const absent = listed.filter(({ genesisHash }) => catalog.byGenesis(genesisHash) === undefined);
   return [
-    ...catalog
-      .directlyBelow(parent)
+    ...held
       .filter(({ row }) => catalog.isDraft(row.id) === catalog.isDraft(parent.row.id))
       .map((entry) => childOf(entry.row.genesisHash, catalog.nameOf(entry), entry)),
     ...absent.map(({ genesisHash, alias }) => childOf(genesisHash, alias)),

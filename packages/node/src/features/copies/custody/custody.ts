@@ -254,6 +254,7 @@ export class Custody {
    */
   async #dialKeepers(store: Store, { shortfall, timeoutMs, signal }: DialOptions): Promise<void> {
     const { clock, connector, holdings, membership } = this.#options;
+    if (membership.keepersOf(store).every((keeper) => connector.session(store, keeper))) return;
     const confirmers = holdings.confirmers(store);
     const away = confirmers.filter(
       (key) => membership.isKeeper(store, key) && !connector.session(store, key),
