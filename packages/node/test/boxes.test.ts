@@ -7,7 +7,7 @@ it("requests for a tag search the ops once after each change, however many recov
   for (const key of "abc") script.play(`ben admit ${key} reader person=ben kind=recovery`);
   const { system, steps } = script;
   vi.spyOn(system, "opsVersion").mockImplementation(() => script.version);
-  const searches = vi.spyOn(system, "ops");
+  const searches = vi.spyOn(system, "opsOf");
   const box = { tag: new Uint8Array(32), sealed: new Uint8Array(1) };
   const find = () => recoveryKeysWith(system, box.tag).map(({ key }) => key);
   expect([find(), find(), searches.mock.calls.length]).toEqual([[], [], 1]);
