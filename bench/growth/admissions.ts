@@ -27,11 +27,11 @@ export function benchAdmissions(): Promise<void> {
       const admit = await keyFloodIn(root);
       // The keeper confirms the put only after it has handled the change before it.
       const keeperMs = async (change: () => Promise<unknown>): Promise<number> => {
-        const beforeMs = mainThreadMs(keeper.pid!);
+        const beforeMs = mainThreadMs(keeper.pid);
         await change();
         await root.state!.call("put", { key: utf8("key"), value: utf8("value") });
         await client.store.wait({ store: "team", members: ["keeper"], timeoutMs: 60_000n });
-        return mainThreadMs(keeper.pid!) - beforeMs;
+        return mainThreadMs(keeper.pid) - beforeMs;
       };
       const medianMs = async (change: () => Promise<unknown>): Promise<number> => {
         const times: number[] = [];

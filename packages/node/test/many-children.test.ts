@@ -1,12 +1,12 @@
 /** The work for one child store does not grow with the number of its siblings. */
-import type { Store } from "@lattice/kernel";
 import { expect, it, vi } from "vitest";
 import { Mesh } from "../../../test/harness/nodes/mesh.ts";
 import { createChild, createRoot, invite, opened, put, share } from "../../../test/harness/nodes/steps.ts";
 
 it("a new child leaves its siblings alone, and a change of the members beside it does not", async () => {
   await using mesh = new Mesh();
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   const root = await createRoot(ann, "team");
   await share(ann, root, ben);
   const siblings = [await createChild(ann, root, "first"), await opened(ben, "first")];
@@ -26,10 +26,11 @@ it("a new child leaves its siblings alone, and a change of the members beside it
 
 it("a report on a family reads nothing from the log of an idle child", async () => {
   await using mesh = new Mesh();
-  const [ann, ben] = [await mesh.node("ann"), await mesh.node("ben")];
+  const ann = await mesh.node("ann");
+  const ben = await mesh.node("ben");
   const root = await createRoot(ann, "team");
   await share(ann, root, ben);
-  const child: Store = await createChild(ann, root, "idle");
+  const child = await createChild(ann, root, "idle");
   await put(child, "key", "value");
   await mesh.pass(10_000);
   await ann.custody.report(root);

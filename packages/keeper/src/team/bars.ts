@@ -5,7 +5,6 @@
  */
 import type { Store } from "@lattice/kernel";
 import { compareBytes, fromHex, toHex, type Hash, type IntentionId, type PubKey } from "@lattice/model";
-import { Role } from "@lattice/systemstore";
 import { passOf } from "../team-record.ts";
 import type { Ending } from "./endings.ts";
 
@@ -32,7 +31,7 @@ export function barsAhead({ system, history }: Store, bars: readonly KeyBar[], n
 }
 
 /** Those that the log shows. */
-export function barsIn({ system }: Store, nowMs: number): KeyBar[] {
+export function barsIn({ system, roster }: Store, nowMs: number): KeyBar[] {
   const invites = system.invites().flatMap(({ secretHash, ...row }) =>
     isOver(row) && row.expiresMs > nowMs
       ? {
@@ -42,7 +41,7 @@ export function barsIn({ system }: Store, nowMs: number): KeyBar[] {
         }
       : [],
   );
-  const formerKeys = system.keysWhere(({ role }) => role === Role.UNSPECIFIED);
+  const formerKeys = system.keysWhere(({ role }) => !roster.gives(role, "read"));
   const keys = formerKeys.flatMap((key): KeyBar | [] => {
     const change = removalOf(system, key);
     if (change === undefined) return [];
