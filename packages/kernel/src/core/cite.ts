@@ -8,9 +8,17 @@ import type { Tip } from "../base/tips.ts";
 import type { WitnessLog } from "../log/log.ts";
 import { decodePayload, openPayload } from "../state/payload.ts";
 
+interface OwnOp {
+  readonly ops: weaver.Ops;
+  readonly origin: Origin;
+  /** The message that the op encodes. It saves decrypting and decoding the op again. */
+  readonly message: object | undefined;
+}
+
 /** Whether `apply` may ask what the author of this op had seen. */
-export function asksSeen(type: StoreType, { op }: weaver.Ops, origin: Origin): boolean {
+export function asksSeen(type: StoreType, { ops: { op }, origin, message }: OwnOp): boolean {
   if (type.tracksSeen !== true || op.oneofKind !== "app" || isLevel(op.app.schema)) return false;
+  if (message !== undefined) return type.asksSeen?.(message) ?? true;
   const plain = type.asksSeen && openPayload(type, op.app, origin);
   const payload = plain && decodePayload(type, plain);
   return payload === undefined || type.asksSeen!(payload);

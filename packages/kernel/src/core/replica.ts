@@ -168,7 +168,7 @@ export class Replica {
    */
   submit(
     ops: weaver.Ops,
-    options: { sign: boolean; cites?: readonly IntentionId[] | undefined },
+    options: { sign: boolean; cites?: readonly IntentionId[] | undefined; message?: object | undefined },
   ): { intention: Intention; outcome: Outcome } {
     const bytes = encodeMessage(weaver.Ops, ops);
     assertFits(bytes);
@@ -205,7 +205,11 @@ export class Replica {
         prev,
         cited.length === 0 ? others : [...others, ...cited].sort(compareBytes),
         bytes,
-        { listsSeen: this.log.coverage !== undefined && asksSeen(this.#options.type, ops, this.origin) },
+        {
+          listsSeen:
+            this.log.coverage !== undefined &&
+            asksSeen(this.#options.type, { ops, origin: this.origin, message: options.message }),
+        },
       );
       return append(last, options.sign ? signIntention(this.#options.signer, last.hash) : undefined);
     });

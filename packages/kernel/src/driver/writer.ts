@@ -22,6 +22,8 @@ export interface WriteOptions {
   readonly onWritten?: ((written: Submitted, seq: number) => void) | undefined;
   /** See `Replica.submit`. */
   readonly cites?: readonly IntentionId[] | undefined;
+  /** The payload of an op of the store type, from before it was encoded. */
+  readonly message?: object | undefined;
 }
 
 interface SubmitOptions {
@@ -60,7 +62,7 @@ export class Writer {
       assertMayUseSchema(replica, type.type, schema);
       raising = this.raise({ schema });
     }
-    const submitting = this.write({ op: { oneofKind: "app", app } }, { onWritten });
+    const submitting = this.write({ op: { oneofKind: "app", app } }, { onWritten, message: payload });
     if (raising === undefined) return await submitting;
     // One flush writes both, so they are durable together or not at all.
     const [submitted] = await Promise.all([submitting, raising]);
@@ -104,10 +106,10 @@ export class Writer {
     return { oneofKind: "app", app };
   }
 
-  async write(ops: weaver.Ops, { onWritten, cites }: WriteOptions = {}): Promise<Submitted> {
+  async write(ops: weaver.Ops, { onWritten, cites, message }: WriteOptions = {}): Promise<Submitted> {
     const { replica, commits, guard } = this.#options;
     const { intention, outcome } = guard(() =>
-      replica.submit(ops, { sign: commits.waitingCount === 0, cites }),
+      replica.submit(ops, { sign: commits.waitingCount === 0, cites, message }),
     );
     commits.note(outcome);
     const submitted = { id: intention.id, hash: intention.hash };
