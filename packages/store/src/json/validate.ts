@@ -61,6 +61,8 @@ export function validateToStore(schema: Validator, input: unknown, depthMax: num
   const first = validate(schema, input);
   if (first.problem !== undefined) return (first.hasThrown === true && tooDeep(input, depthMax)) || first;
   if (first.value === undefined) return first;
+  // The schema has just read this very value, and JSON leaves it as it is.
+  if (Object.is(first.value, input) && isSimple(input)) return first;
   const stranger = strangerIn(first.value, LENGTH_MAX);
   if (stranger === TOO_LONG) return { problem: TOO_LONG, excess: "size" };
   if (stranger !== undefined)
@@ -69,8 +71,6 @@ export function validateToStore(schema: Validator, input: unknown, depthMax: num
     };
   const excess = tooDeep(first.value, depthMax);
   if (excess !== undefined) return excess;
-  // The schema has just read this very value. JSON turns -0 into 0.
-  if (first.value === input && typeof input !== "object" && input !== 0) return first;
   const json = JSON.stringify(first.value);
   const second = validate(schema, JSON.parse(json));
   return second.problem === undefined && JSON.stringify(second.value) === json
@@ -78,6 +78,12 @@ export function validateToStore(schema: Validator, input: unknown, depthMax: num
     : {
         problem: "its schema does not give the same value when it reads its own result: remove the transform",
       };
+}
+
+/** Whether this is a text, a number or a boolean that can be stored. JSON turns -0 into 0. */
+function isSimple(value: unknown): boolean {
+  if (typeof value === "string") return value.length + 2 <= LENGTH_MAX && value.isWellFormed();
+  return typeof value === "boolean" || (Number.isFinite(value) && !Object.is(value, -0));
 }
 
 /** Lists the parts of an object that a schema complains of. Like `validate`, it never throws. */
