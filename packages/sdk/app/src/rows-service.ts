@@ -25,6 +25,7 @@ export const rowsService: StoreService<RowsClient> = {
     "load",
     "write",
     "writeRelated",
+    "insertMany",
     "deleteHidden",
     "clearCircle",
     "pushText",

@@ -62,7 +62,7 @@ it("signs out only once the phrase brings everything back, and returns to all te
   const flat = await app.create({ name: "flat", token: token() });
   const work = await app.create({ name: "work", token: token() });
   await work.tables.tasks.insert({ title: "Ship it" });
-  await (await app.account.open())!.tables.drafts.insert({ text: "Dear diary" });
+  await (await app.account.open())!.tables.drafts.insertMany([{ text: "Dear diary" }]);
   await app.account.rename("Ann");
   const unsaved = expect.objectContaining({
     code: "phrase-unsaved",

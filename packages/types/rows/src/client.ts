@@ -3,18 +3,21 @@
  * with nodes: limits, valid names, the meaning of queries, and who may write a row. It leaves out the store type
  * itself, so that a page which only calls a node does not load that.
  */
+export { stoppedError, withRowNumber } from "./bulk-errors.ts";
 export { RowsClient } from "./gen/lattice/rows/v1/rows.client.ts";
 export * as rowsV1 from "./gen/lattice/rows/v1/rows.ts";
 export { fieldOfInstant, instantField, instantOf } from "./instants.ts";
 export {
   CHOICE_COUNT_MAX,
   CONDITION_COUNT_MAX,
+  INSERTED_ROW_COUNT_MAX,
   NAME_BYTES_MAX,
   ORDER_COUNT_MAX,
   PRESENCE_BYTES_MAX,
   QUERY_COUNT_MAX,
   VALUE_BYTES_MAX,
   VALUE_DEPTH_MAX,
+  WRITE_BYTES_MAX,
 } from "./limits.ts";
 export { checkFieldName, checkRowId, checkTableName } from "./names.ts";
 export {

@@ -46,6 +46,9 @@ export const TEXT_COUNT_MAX = 64;
 export const WRITE_BYTES_MAX = 1000 << 10;
 /** The rows in one write of an import, a restore or a copy. */
 export const BATCH_ROW_COUNT_MAX = 250;
+/** The rows in one call of `InsertMany`, and their number times that of the columns. */
+export const INSERTED_ROW_COUNT_MAX = 500;
+export const INSERTED_CELL_COUNT_MAX = 500_000;
 /** The rows of each kind that `Load` shows, and the fields of each. */
 export const SHOWN_ROW_COUNT_MAX = 100;
 export const SHOWN_FIELD_COUNT_MAX = 20;

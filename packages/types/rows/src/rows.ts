@@ -56,6 +56,7 @@ const RULES_SCHEMA = 2;
 // Most pages never import, export, restore, revert, erase, list activity or ask what is new. So that code is
 // loaded on first use.
 const importLoad = retryableImport(() => import("./methods/load.ts"));
+const importInsertMany = retryableImport(() => import("./write/insert-many.ts"));
 const importDump = retryableImport(() => import("./methods/dump.ts"));
 const importPast = retryableImport(() => import("./write/past.ts"));
 const importErasure = retryableImport(() => import("./write/prepare-erasure.ts"));
@@ -126,6 +127,8 @@ export const rows: StoreType<RowsClient> = defineStore({
     write: writeAnywhere,
     // The API documents two names each for `write` and `follow`.
     writeRelated: writeAnywhere,
+    insertMany: async (context, request) =>
+      (await importInsertMany()).insertMany(context, request, writeAnywhere),
     deleteHidden: commandWithCircles("deleteHidden", deleteHidden),
     clearCircle: async (context, request) => (await loadCircles()).clearCircle(context, request),
     // The methods for rich texts load Yjs on first use. Even an `await` for loaded code would let a later call write

@@ -19,7 +19,11 @@ const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** Whether a text has at most `bytesMax` bytes in UTF-8. Most texts are so short that they need no counting. */
 export function fitsInBytes(text: string, bytesMax: number): boolean {
-  return BYTES_PER_UNIT_MAX * text.length <= bytesMax || byteCount(text) <= bytesMax;
+  return byteCountMax(text) <= bytesMax || byteCount(text) <= bytesMax;
+}
+
+export function byteCountMax(text: string): number {
+  return BYTES_PER_UNIT_MAX * text.length;
 }
 
 /**

@@ -171,6 +171,11 @@ describeStore<RowsClient>(
       write: fc.record({ changes: fc.array(change, { maxLength: 3 }) }),
       follow: fc.constant({ tables: ["t"], queries: [{ table: "t", orderBy: ["f"] }] }),
       writeRelated: fc.record({ changes: fc.array(change, { maxLength: 3 }), relations }),
+      insertMany: fc.record({
+        table,
+        ids: fc.tuple(fc.uuid(), fc.uuid()),
+        columns: fc.constant([{ field: "f", values: '1\n"y"' }]),
+      }),
       followRelated: fc.record({ tables: fc.constant(["t"]), relations }),
       followOrphans: fc.record({ relations }),
       deleteHidden: fc.record({ relations }),

@@ -7,7 +7,7 @@
  * for the app's earlier writes, and for the node's first sync.
  */
 import { checkCalls, LatticeError, type CallRules } from "@lattice/model";
-import { authorIn, authorsId, newRowId, rowsV1 } from "@lattice/rows/client";
+import { authorIn, authorsId, newRowId, rowsV1, withRowNumber } from "@lattice/rows/client";
 import type { Live } from "@lattice/store/live";
 import type { DeletedRows } from "../deleting/deleted-rows.ts";
 import type { DeletedRow } from "../deleting/deleted-types.ts";
@@ -28,7 +28,7 @@ import type {
 } from "../schema/row-types.ts";
 import { invalid, type FieldSchema, type TableSchema } from "../schema/table-schema.ts";
 import { isPlainObject } from "../schema/validate.ts";
-import { bareChange, withFields } from "../writing/changes.ts";
+import { bareChange, changeOf, checkFields, withFields, type CheckedRow } from "../writing/changes.ts";
 import type { Writer } from "../writing/writer.ts";
 import type { LiveRows } from "./live-rows.ts";
 import { TABLE_SOURCE, type TableSource } from "./table-source.ts";
@@ -60,6 +60,19 @@ export interface Table<Own extends Fields = Fields> {
    * ```
    */
   readonly insert: (row: NewRow<Own>) => Promise<string> & { readonly id: string };
+  /**
+   * Adds many rows, much faster than `insert`, and resolves to their ids. It throws before it writes if any row fails
+   * the schema. The rows show in live queries once they are on disk, and undo does not take them back.
+   *
+   * It takes one write for up to 500 rows, or fewer if they are large. If one fails, the earlier ones stay, and
+   * `details.count` of the error is the number of their rows. Inside a transaction, it is like `insert` for each row.
+   *
+   * @example
+   * ```ts
+   * const ids = await team.tables.tasks.insertMany([{ title: "Buy milk" }, { title: "Call Ben" }]);
+   * ```
+   */
+  readonly insertMany: (rows: readonly NewRow<Own>[]) => Promise<string[]>;
   /**
    * Changes only the given fields. Rejects with `not-found` if there is no such row.
    *
@@ -169,19 +182,21 @@ export function tableOf(schema: TableSchema, parts: TableParts): Table {
   const { queries, writer, people, deleted } = parts;
   const ownId: Table["ownId"] = (name, person) =>
     schema.rule === "author" ? authorsId(person?.id ?? people.me().id, name) : name;
+  const insertion = { kind: Kind.INSERT, defaultId: () => ownId(nextId()) };
   const table: Table & { readonly [TABLE_SOURCE]: TableSource } = {
     [TABLE_SOURCE]: { schema, queries, writer },
     name: schema.name,
     fields: Object.fromEntries(Array.from(schema.fields, ([name, { kind }]) => [name, kind])),
     ownId,
     insert(row) {
-      const change = wholeRowChange(schema, row, { kind: Kind.INSERT, defaultId: () => ownId(nextId()) });
+      const change = changeOf(checkWholeRow(schema, row, insertion));
       // `writeWith` makes the promise resolve to the id. A promise from `.then` would be unknown to the writer, which
       // could not mark its rejection as handled.
       return Object.assign(writer.writeWith(change, change.id), { id: change.id });
     },
+    insertMany: (rows) => writer.insertMany(schema, checkWholeRows(schema, rows, insertion)),
     update: (id, patch) => writer.write(withFields(schema, bareChange(schema, Kind.UPDATE, id), patch)),
-    upsert: (row) => writer.write(wholeRowChange(schema, row, { kind: Kind.UPSERT })),
+    upsert: (row) => writer.write(changeOf(checkWholeRow(schema, row, { kind: Kind.UPSERT }))),
     delete: (id) => writer.write(bareChange(schema, Kind.DELETE, id)),
     restore: (id) => writer.write(bareChange(schema, Kind.RESTORE, id)),
     trash: (options) => deleted.trash(schema.storedName, options),
@@ -197,11 +212,12 @@ export function tableOf(schema: TableSchema, parts: TableParts): Table {
 }
 
 /** The schema checks ids, rows and queries. A write throws, so that its transaction fails with it. */
-const TABLE_RULES: CallRules<Table, "insert" | "update" | "upsert" | "delete" | "restore"> = {
+const TABLE_RULES: CallRules<Table, "insert" | "insertMany" | "update" | "upsert" | "delete" | "restore"> = {
   rejecting: { list: ["the query: object?"], get: ["the id: string"], count: ["the conditions: object?"] },
   throwing: {
     ownId: ["the name: string", "the person: object?"],
     insert: ["the row: any?"],
+    insertMany: ["the rows: array"],
     update: ["the id: any?", "the patch: any?"],
     upsert: ["the row: any?"],
     delete: ["the id: any?"],
@@ -215,24 +231,35 @@ const TABLE_RULES: CallRules<Table, "insert" | "update" | "upsert" | "delete" | 
   },
 };
 
-/** The change for an insert or an upsert. Only an insert has a `defaultId`, for a row without an id. */
-function wholeRowChange(
+interface WholeRowOptions {
+  readonly kind: rowsV1.Change_Kind;
+  /** Only for an insert. It makes the id of a row that has none. */
+  readonly defaultId?: () => string;
+}
+
+/** Checks each row only when it is asked for, so that the results need not all be kept. */
+function* checkWholeRows(
   schema: TableSchema,
-  row: unknown,
-  { kind, defaultId }: { readonly kind: rowsV1.Change_Kind; readonly defaultId?: () => string },
-): rowsV1.Change {
-  // `withFields` throws the usual error for a row that is not a plain object. The placeholder "-" only gets the call
+  rows: readonly unknown[],
+  options: WholeRowOptions,
+): Iterable<CheckedRow> {
+  for (const [at, row] of rows.entries()) yield withRowNumber(at, () => checkWholeRow(schema, row, options));
+}
+
+/** Checks the row of an insert or an upsert. */
+function checkWholeRow(schema: TableSchema, row: unknown, { kind, defaultId }: WholeRowOptions): CheckedRow {
+  // `checkFields` throws the usual error for a row that is not a plain object. The placeholder "-" only gets the call
   // past the check of the id in `bareChange`.
-  if (!isPlainObject(row)) return withFields(schema, bareChange(schema, kind, "-"), row);
+  if (!isPlainObject(row)) return checkFields(schema, bareChange(schema, kind, "-"), row);
 
   const { id = defaultId?.(), ...fields } = row;
-  const change = withFields(schema, bareChange(schema, kind, id as string), fields);
+  const checked = checkFields(schema, bareChange(schema, kind, id as string), fields);
   // Under the write rule `author`, only a row's author and admins may write it, and its id says who that author is.
-  if (schema.rule === "author" && authorIn(change.id) === undefined)
+  if (schema.rule === "author" && authorIn(checked.change.id) === undefined)
     throw invalid(
       `the id of a row of ${schema.name} must name its author: pass ownId(${JSON.stringify(id)}) of the table`,
     );
-  return change;
+  return checked;
 }
 
 async function listRows(

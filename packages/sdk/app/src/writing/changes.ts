@@ -27,12 +27,29 @@ export function bareChange(schema: TableSchema, kind: rowsV1.Change_Kind, id: st
  * the field in `details.field` and the schema's own words in `details.problem`.
  */
 export function withFields(schema: TableSchema, change: rowsV1.Change, input: unknown): rowsV1.Change {
+  return changeOf(checkFields(schema, change, input));
+}
+
+/** A change whose values, by their stored names, are not yet JSON. */
+export interface CheckedRow {
+  readonly change: rowsV1.Change;
+  readonly values: Readonly<Record<string, Json>>;
+}
+
+export function changeOf({ change, values }: CheckedRow): rowsV1.Change {
+  change.fields = JSON.stringify(values);
+  return change;
+}
+
+/** Like `withFields`, but keeps the values apart. */
+export function checkFields(schema: TableSchema, change: rowsV1.Change, input: unknown): CheckedRow {
   if (!isPlainObject(input))
     throw invalid(`a row of ${schema.name} must be a plain object, not ${kindOf(input)}`);
 
-  const names = new Set(Object.keys(input));
+  let names = Object.keys(input);
   // A change that can create the row also checks the fields that the input lacks: each is optional or has a default.
-  if (change.kind !== Kind.UPDATE) for (const name of schema.fields.keys()) names.add(name);
+  if (change.kind !== Kind.UPDATE && names.length < schema.fields.size)
+    names = [...new Set([...names, ...schema.fields.keys()])];
 
   const values: Record<string, Json> = {};
   /** An upsert must not reset the fields that it leaves out. The node uses these only if the row is new. */
@@ -60,24 +77,24 @@ export function withFields(schema: TableSchema, change: rowsV1.Change, input: un
     }
   }
 
-  change.fields = JSON.stringify(values);
   if (change.kind === Kind.UPSERT) change.defaults = JSON.stringify(defaults);
-  return change;
+  return { change, values };
 }
 
 /** Adds one field to a change, and names that field in its errors. */
 class FieldWriter {
   readonly #change: rowsV1.Change;
+  readonly #schema: TableSchema;
   readonly #name: string;
-  readonly #storedName: string;
-  /** Such as `tasks.title`. */
-  readonly #path: string;
 
   constructor(change: rowsV1.Change, schema: TableSchema, name: string) {
     this.#change = change;
+    this.#schema = schema;
     this.#name = name;
-    this.#storedName = schema.storedField(name);
-    this.#path = `${schema.name}.${name}`;
+  }
+
+  get #storedName(): string {
+    return this.#schema.storedField(this.#name);
   }
 
   /**
@@ -131,7 +148,7 @@ class FieldWriter {
   }
 
   refuse(problem: string, code: "invalid-argument" | "too-large" = "invalid-argument"): never {
-    throw new LatticeError(code, `${this.#path}: ${problem}`, {
+    throw new LatticeError(code, `${this.#schema.name}.${this.#name}: ${problem}`, {
       details: { field: this.#name, problem },
     });
   }

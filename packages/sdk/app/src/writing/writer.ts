@@ -12,11 +12,12 @@
  * write. A keystroke of `edit` that deletes may be on the way to an invalid value, so it is held until a pause.
  */
 import { LatticeError } from "@lattice/model";
-import { rowsV1, type RowsClient } from "@lattice/rows/client";
+import { rowsV1, stoppedError, type RowsClient } from "@lattice/rows/client";
 import type { Methods } from "@lattice/store";
 import { TYPING_MS, UNDO_PAUSE_MS } from "../limits.ts";
-import { invalid } from "../schema/table-schema.ts";
+import { invalid, type TableSchema } from "../schema/table-schema.ts";
 import { Batch } from "./batch.ts";
+import { changeOf, type CheckedRow } from "./changes.ts";
 import {
   FieldEdit,
   jsonOf,
@@ -25,6 +26,7 @@ import {
   type RowName,
   type TypedFields,
 } from "./field-edit.ts";
+import { NewRowBatches, type NewRowBatch } from "./new-row-batches.ts";
 import { revertedRows } from "./reverted-rows.ts";
 import { UndoHistory, type Direction, type Scope, type Subject } from "./undo-history.ts";
 import type { UndoStep } from "./undo-step.ts";
@@ -32,7 +34,7 @@ import type { UndoStep } from "./undo-step.ts";
 const Kind = rowsV1.Change_Kind;
 
 export interface WriterOptions {
-  readonly client: Pick<Methods<RowsClient>, "write">;
+  readonly client: Pick<Methods<RowsClient>, "write" | "insertMany">;
   /**
    * Returns the refs of the schema that *cascade*: deleting a parent row also hides the rows that refer to it. The store
    * does not know them, so each write names them.
@@ -74,9 +76,9 @@ export class Writer {
   /** The edit that the next keystroke may continue. Any other write ends it. */
   #edit: FieldEdit | undefined;
   /**
-   * A node may wait for the content of files before it writes, and later writes must not overtake that one. So from
-   * such a write on, each write waits for the answer to the one before. This is the end of that queue, and is undefined
-   * again once the queue is empty.
+   * A node may wait for the content of files before it writes, and `insertMany` takes several requests. Later writes
+   * must not overtake those. So from such a write on, each write waits for the answer to the one before. This is the end
+   * of that queue, and is undefined again once the queue is empty.
    */
   #barrier: Promise<unknown> | undefined;
 
@@ -135,6 +137,38 @@ export class Writer {
     const promise = batch.promise(result);
     batch.changes.push(change);
     if (batch !== this.#transaction) this.#submit(batch);
+    return promise;
+  }
+
+  /**
+   * Inserts rows of one table in as many writes as they need, and resolves to their ids. It takes all rows before it
+   * sends any. They are not shown early and are no step of undo, which is most of what `write` costs.
+   */
+  insertMany(schema: TableSchema, rows: Iterable<CheckedRow>): Promise<string[]> {
+    const ids: string[] = [];
+    const transaction = this.#transaction;
+    const changes: rowsV1.Change[] = [];
+    const batches = new NewRowBatches(schema);
+    for (const row of rows) {
+      this.#options.assertWritable(row.change);
+      ids.push(row.change.id);
+      if (transaction === undefined) batches.add(row);
+      else changes.push(changeOf(row));
+    }
+    if (transaction !== undefined) {
+      for (const change of changes) transaction.changes.push(change);
+      return transaction.promise(ids);
+    }
+    if (ids.length === 0) return Promise.resolve(ids);
+
+    // This batch has no changes. It stands for all the writes, so that `flush` and the status know of them.
+    const whole = new Batch();
+    const promise = whole.promise(ids);
+    this.#edit = undefined;
+    this.#endTyping();
+    this.#unsaved.add(whole);
+    void this.#sendMany(whole, { table: schema.storedName, batches: batches.finish() });
+    this.#options.onChange();
     return promise;
   }
 
@@ -364,6 +398,30 @@ export class Writer {
     }
   }
 
+  /** Like `#send`. Each write waits for the one before it, so that none follows a failure. */
+  async #sendMany(
+    whole: Batch,
+    { table, batches }: { table: string; batches: NewRowBatch[] },
+  ): Promise<void> {
+    const { client, relationsOf, whenCurrent } = this.#options;
+    let count = 0;
+    const sendAll = async (): Promise<void> => {
+      for (const batch of batches) {
+        if ("ids" in batch) await client.insertMany(batch);
+        else await client.write({ ...batch, relations: relationsOf(batch.changes) });
+        count += ("ids" in batch ? batch.ids : batch.changes).length;
+      }
+    };
+    try {
+      await this.#inOrder(sendAll, { isSlow: true });
+      this.#unsaved.delete(whole);
+      whole.reply.resolve([]);
+    } catch (caught) {
+      this.#rollBack(whole, stoppedError(count, LatticeError.from(caught)));
+    }
+    if (count > 0) whenCurrent(() => undefined, [rowsV1.Change.create({ table })]);
+  }
+
   #rollBack(batch: Batch, error: LatticeError): void {
     this.#unsaved.delete(batch);
     batch.hide();
@@ -381,12 +439,15 @@ export class Writer {
   ): Promise<rowsV1.WriteReply> {
     const { client, relationsOf } = this.#options;
     const relations = relationsOf(changes);
-    const send = (): Promise<rowsV1.WriteReply> => client.write({ changes, relations });
+    return await this.#inOrder(() => client.write({ changes, relations }), { isSlow: mayWaitForFiles });
+  }
 
+  /** `isSlow` is for requests that a later one could overtake. */
+  #inOrder<Reply>(send: () => Promise<Reply>, { isSlow }: { readonly isSlow: boolean }): Promise<Reply> {
     // Without a barrier, the request leaves at once, and the node takes requests in their order.
     const reply = this.#barrier?.then(send) ?? send();
-    if (mayWaitForFiles || this.#barrier !== undefined) this.#makeLaterWritesWait(reply);
-    return await reply;
+    if (isSlow || this.#barrier !== undefined) this.#makeLaterWritesWait(reply);
+    return reply;
   }
 
   #makeLaterWritesWait(reply: Promise<unknown>): void {

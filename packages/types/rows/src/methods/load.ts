@@ -6,7 +6,8 @@
  * rows, and the second writes them. Others can write between two batches, so the second pass plans each batch again
  * just before it writes it.
  */
-import { counted, LatticeError } from "@lattice/model";
+import { LatticeError } from "@lattice/model";
+import { stoppedError, withRowNumber } from "../bulk-errors.ts";
 import type { LoadedRows, LoadReply, LoadRequest, RowWrite } from "../gen/lattice/rows/v1/rows.ts";
 import type { JsonObject } from "../json.ts";
 import { BATCH_ROW_COUNT_MAX, SHOWN_ROW_COUNT_MAX, WRITE_BYTES_MAX } from "../limits.ts";
@@ -15,11 +16,12 @@ import { isHidden, type Hidden } from "../parents/hidden-rows.ts";
 import { assertNotHidden, withHiddenOf } from "../parents/stored-relations.ts";
 import type { Json } from "../query.ts";
 import { contentsOf } from "../write/contents.ts";
+import { firstWrite, isUnwritten } from "../write/first-write.ts";
 import { RowDraft } from "../write/row-draft.ts";
 import { assertAllowed, checkSize, opOf, rowBytes, type Context } from "../write/submit.ts";
 import { addRevived, loadedRow } from "./loaded-row.ts";
 import { freshId, parseRowInput, storedId, type RowInput } from "./row-input.ts";
-import { versionOf } from "./row-version.ts";
+import { NO_VERSION, versionOf } from "./row-version.ts";
 import { TableEditor } from "./table-editor.ts";
 
 /** Parsing pauses after this many rows, so that the node can answer others. */
@@ -179,7 +181,30 @@ class Loader {
 
   /** Returns undefined if the row has these values already. */
   #planRow(index: number, hidden: Hidden): RowWrite | "skipped" | undefined {
-    const { id, createdMs, version, ...given } = this.#rows[index]!;
+    const row = this.#rows[index]!;
+    const write = this.#planFirstWrite(row) ?? this.#planWithDraft(row, hidden);
+    if (write === undefined || write === "skipped") return write;
+    // These checks are made for each row, so that the first pass finds a row that is too large or that the table's
+    // write rule forbids.
+    checkSize([write]);
+    assertAllowed(this.#context, write);
+    return write;
+  }
+
+  /** Returns undefined if the row needs a draft. */
+  #planFirstWrite(row: NamedRow): RowWrite | undefined {
+    const { id, createdMs, unset, version = NO_VERSION } = row;
+    const table = this.#table;
+    if (unset.length > 0 || version !== NO_VERSION) return undefined;
+    if (!isUnwritten(this.#context.read, { table, id })) return undefined;
+    const cells = this.#editor.firstCells(row);
+    return cells && firstWrite({ table, id, createdMs, cells });
+  }
+
+  #planWithDraft(
+    { id, createdMs, version, ...given }: NamedRow,
+    hidden: Hidden,
+  ): RowWrite | "skipped" | undefined {
     const draft = new RowDraft(this.#context.read, { table: this.#table, id });
     if (isHidden(hidden, draft.stored)) assertNotHidden(this.#context, draft.stored);
     if (!draft.exists) draft.insert(createdMs);
@@ -188,10 +213,6 @@ class Loader {
     const write = draft.write();
     if (write === undefined) return undefined;
     if (version !== undefined && version !== versionOf(this.#context.read, draft.stored)) return "skipped";
-    // These checks are made for each row, so that the first pass finds a row that is too large or that the table's
-    // write rule forbids.
-    checkSize([write]);
-    assertAllowed(this.#context, write);
     return write;
   }
 }
@@ -208,27 +229,4 @@ function withoutShownVersions(
     contentsOf({ values }).get(field) === stored.fields.get(field)!.content;
   if (!stored.exists) return values;
   return Object.fromEntries(Object.entries(values).filter(([field]) => !isShownVersion(field)));
-}
-
-/**
- * Runs `body`, and adds to its error which row that is about. The number in the message and in the detail `row` counts
- * from 1.
- */
-function withRowNumber<T>(index: number, body: () => T): T {
-  try {
-    return body();
-  } catch (cause) {
-    if (!(cause instanceof LatticeError)) throw cause;
-    const details = { ...cause.details, row: String(index + 1) };
-    throw new LatticeError(cause.code, `row ${index + 1}: ${cause.message}`, { cause, details });
-  }
-}
-
-/** Tells the caller how many rows were loaded before the error. They are not taken back. */
-function stoppedError(count: number, cause: LatticeError): LatticeError {
-  const details = { ...cause.details, count: String(count) };
-  return new LatticeError(cause.code, `stopped after ${counted(count, "row")}: ${cause.message}`, {
-    cause,
-    details,
-  });
 }

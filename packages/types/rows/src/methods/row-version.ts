@@ -11,11 +11,11 @@ import type { StoredRow } from "../state/stored-row.ts";
 import { lastTextWrites } from "../text/document-name.ts";
 
 /** The version of a row that is deleted, or was never written. */
-const NONE = "none";
+export const NO_VERSION = "none";
 const VERSION_BYTES = 12;
 
 export function versionOf(read: StateReader, row: StoredRow): string {
-  if (!row.exists) return NONE;
+  if (!row.exists) return NO_VERSION;
   // A write that arrives by sync may be hidden behind the shown value, and then only adds a version to a conflict.
   const fields = Array.from(row.fields, ([name, { content, register }]) => [
     name,

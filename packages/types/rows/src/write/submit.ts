@@ -13,7 +13,7 @@ import { isCircleTable, notForCirclesError } from "../names.ts";
 import { forbiddenText, hasRule, mayEditInCircle, mayWriteRow, notOwnText } from "../rules.ts";
 import { NO_ELEMENT, SEEN_FIELD } from "../state/keys.ts";
 import type { RowReader } from "../state/lens.ts";
-import { byteCount } from "../utf8.ts";
+import { byteCount, byteCountMax } from "../utf8.ts";
 import type { RowDraft } from "./row-draft.ts";
 
 export interface Context extends CommandContext<RowsOp> {
@@ -103,6 +103,7 @@ export function writesValues({ birth, cells }: RowWrite): boolean {
 }
 
 export function checkSize(rows: readonly RowWrite[]): void {
+  if (surelyFits(rows, WRITE_BYTES_MAX)) return;
   const bytes = rows.reduce((sum, row) => sum + rowBytes(row), 0);
   if (bytes > WRITE_BYTES_MAX)
     throw new LatticeError(
@@ -111,23 +112,30 @@ export function checkSize(rows: readonly RowWrite[]): void {
     );
 }
 
+/** For speed, this assumes the worst of each text instead of reading it. So it can be false for rows that do fit. */
+export function surelyFits(rows: readonly RowWrite[], bytesMax: number): boolean {
+  return rows.reduce((sum, row) => sum + rowBytes(row, byteCountMax), 0) <= bytesMax;
+}
+
 /** An upper bound for the encoded size, which is cheaper than encoding. */
-export function rowBytes({ table, id, supersedes, birth, cells, texts }: RowWrite): number {
+export function rowBytes(row: RowWrite, bytesOf: (text: string) => number = byteCount): number {
+  const { table, id, supersedes, birth, cells, texts } = row;
   // The row and its birth are a message each.
-  let bytes = 2 * MESSAGE_OVERHEAD_BYTES + byteCount(table) + byteCount(id);
+  let bytes = 2 * MESSAGE_OVERHEAD_BYTES + bytesOf(table) + bytesOf(id);
   bytes += idListBytes(supersedes) + idListBytes(birth?.supersedes ?? []);
-  for (const cell of cells) bytes += cellBytes(cell);
+  for (const cell of cells) bytes += cellBytes(cell, bytesOf);
   for (const { field, update, snapshot } of texts) {
-    bytes += LARGE_MESSAGE_OVERHEAD_BYTES + byteCount(field) + update.length;
+    bytes += LARGE_MESSAGE_OVERHEAD_BYTES + bytesOf(field) + update.length;
     bytes += idListBytes(snapshot?.keptGroups ?? []);
   }
   return bytes;
 }
 
 /** Like `rowBytes`, for the write of one field or element. */
-export function cellBytes({ field, element, value, file, supersedes }: CellWrite): number {
-  const textBytes = byteCount(field) + byteCount(element) + byteCount(value);
-  const fileBytes = file === undefined ? 0 : LARGE_MESSAGE_OVERHEAD_BYTES + byteCount(file.name + file.type);
+export function cellBytes(cell: CellWrite, bytesOf: (text: string) => number = byteCount): number {
+  const { field, element, value, file, supersedes } = cell;
+  const textBytes = bytesOf(field) + bytesOf(element) + bytesOf(value);
+  const fileBytes = file === undefined ? 0 : LARGE_MESSAGE_OVERHEAD_BYTES + bytesOf(file.name + file.type);
   return MESSAGE_OVERHEAD_BYTES + textBytes + fileBytes + idListBytes(supersedes);
 }
 

@@ -33,6 +33,8 @@ import type { SetPresenceReply } from "./rows.ts";
 import type { SetPresenceRequest } from "./rows.ts";
 import type { FollowEvent } from "./rows.ts";
 import type { FollowRequest } from "./rows.ts";
+import type { InsertManyReply } from "./rows.ts";
+import type { InsertManyRequest } from "./rows.ts";
 import type { WriteReply } from "./rows.ts";
 import type { WriteRequest } from "./rows.ts";
 import type { ChangesEvent } from "./rows.ts";
@@ -147,6 +149,12 @@ export interface IRowsClient {
      * @generated from protobuf rpc: Write
      */
     write(input: WriteRequest, options?: RpcOptions): UnaryCall<WriteRequest, WriteReply>;
+    /**
+     * Like Write with an insertion for each row, but faster and without an undo.
+     *
+     * @generated from protobuf rpc: InsertMany
+     */
+    insertMany(input: InsertManyRequest, options?: RpcOptions): UnaryCall<InsertManyRequest, InsertManyReply>;
     /**
      * @generated from protobuf rpc: Follow
      */
@@ -357,31 +365,40 @@ export class RowsClient implements IRowsClient, ServiceInfo {
         return stackIntercept<WriteRequest, WriteReply>("unary", this._transport, method, opt, input);
     }
     /**
+     * Like Write with an insertion for each row, but faster and without an undo.
+     *
+     * @generated from protobuf rpc: InsertMany
+     */
+    insertMany(input: InsertManyRequest, options?: RpcOptions): UnaryCall<InsertManyRequest, InsertManyReply> {
+        const method = this.methods[17], opt = this._transport.mergeOptions(options);
+        return stackIntercept<InsertManyRequest, InsertManyReply>("unary", this._transport, method, opt, input);
+    }
+    /**
      * @generated from protobuf rpc: Follow
      */
     follow(input: FollowRequest, options?: RpcOptions): ServerStreamingCall<FollowRequest, FollowEvent> {
-        const method = this.methods[17], opt = this._transport.mergeOptions(options);
+        const method = this.methods[18], opt = this._transport.mergeOptions(options);
         return stackIntercept<FollowRequest, FollowEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SetPresence
      */
     setPresence(input: SetPresenceRequest, options?: RpcOptions): UnaryCall<SetPresenceRequest, SetPresenceReply> {
-        const method = this.methods[18], opt = this._transport.mergeOptions(options);
+        const method = this.methods[19], opt = this._transport.mergeOptions(options);
         return stackIntercept<SetPresenceRequest, SetPresenceReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FollowPresence
      */
     followPresence(input: FollowPresenceRequest, options?: RpcOptions): ServerStreamingCall<FollowPresenceRequest, PresenceList> {
-        const method = this.methods[19], opt = this._transport.mergeOptions(options);
+        const method = this.methods[20], opt = this._transport.mergeOptions(options);
         return stackIntercept<FollowPresenceRequest, PresenceList>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Activity
      */
     activity(input: ActivityRequest, options?: RpcOptions): UnaryCall<ActivityRequest, ActivityReply> {
-        const method = this.methods[20], opt = this._transport.mergeOptions(options);
+        const method = this.methods[21], opt = this._transport.mergeOptions(options);
         return stackIntercept<ActivityRequest, ActivityReply>("unary", this._transport, method, opt, input);
     }
     /**
@@ -390,21 +407,21 @@ export class RowsClient implements IRowsClient, ServiceInfo {
      * @generated from protobuf rpc: CountRelated
      */
     countRelated(input: TotalsRequest, options?: RpcOptions): UnaryCall<TotalsRequest, CountReply> {
-        const method = this.methods[21], opt = this._transport.mergeOptions(options);
+        const method = this.methods[22], opt = this._transport.mergeOptions(options);
         return stackIntercept<TotalsRequest, CountReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FollowTotals
      */
     followTotals(input: TotalsRequest, options?: RpcOptions): ServerStreamingCall<TotalsRequest, TotalsEvent> {
-        const method = this.methods[22], opt = this._transport.mergeOptions(options);
+        const method = this.methods[23], opt = this._transport.mergeOptions(options);
         return stackIntercept<TotalsRequest, TotalsEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FollowUnread
      */
     followUnread(input: UnreadRequest, options?: RpcOptions): ServerStreamingCall<UnreadRequest, UnreadEvent> {
-        const method = this.methods[23], opt = this._transport.mergeOptions(options);
+        const method = this.methods[24], opt = this._transport.mergeOptions(options);
         return stackIntercept<UnreadRequest, UnreadEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
@@ -413,42 +430,42 @@ export class RowsClient implements IRowsClient, ServiceInfo {
      * @generated from protobuf rpc: WriteRelated
      */
     writeRelated(input: WriteRequest, options?: RpcOptions): UnaryCall<WriteRequest, WriteReply> {
-        const method = this.methods[24], opt = this._transport.mergeOptions(options);
+        const method = this.methods[25], opt = this._transport.mergeOptions(options);
         return stackIntercept<WriteRequest, WriteReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FollowRelated
      */
     followRelated(input: FollowRequest, options?: RpcOptions): ServerStreamingCall<FollowRequest, FollowEvent> {
-        const method = this.methods[25], opt = this._transport.mergeOptions(options);
+        const method = this.methods[26], opt = this._transport.mergeOptions(options);
         return stackIntercept<FollowRequest, FollowEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FollowOrphans
      */
     followOrphans(input: FollowOrphansRequest, options?: RpcOptions): ServerStreamingCall<FollowOrphansRequest, OrphanList> {
-        const method = this.methods[26], opt = this._transport.mergeOptions(options);
+        const method = this.methods[27], opt = this._transport.mergeOptions(options);
         return stackIntercept<FollowOrphansRequest, OrphanList>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: Trash
      */
     trash(input: TrashRequest, options?: RpcOptions): UnaryCall<TrashRequest, TrashReply> {
-        const method = this.methods[27], opt = this._transport.mergeOptions(options);
+        const method = this.methods[28], opt = this._transport.mergeOptions(options);
         return stackIntercept<TrashRequest, TrashReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: DeleteHidden
      */
     deleteHidden(input: DeleteHiddenRequest, options?: RpcOptions): UnaryCall<DeleteHiddenRequest, DeleteHiddenReply> {
-        const method = this.methods[28], opt = this._transport.mergeOptions(options);
+        const method = this.methods[29], opt = this._transport.mergeOptions(options);
         return stackIntercept<DeleteHiddenRequest, DeleteHiddenReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FollowAccess
      */
     followAccess(input: FollowAccessRequest, options?: RpcOptions): ServerStreamingCall<FollowAccessRequest, AccessEvent> {
-        const method = this.methods[29], opt = this._transport.mergeOptions(options);
+        const method = this.methods[30], opt = this._transport.mergeOptions(options);
         return stackIntercept<FollowAccessRequest, AccessEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
@@ -457,28 +474,28 @@ export class RowsClient implements IRowsClient, ServiceInfo {
      * @generated from protobuf rpc: ClearCircle
      */
     clearCircle(input: ClearCircleRequest, options?: RpcOptions): UnaryCall<ClearCircleRequest, ClearCircleReply> {
-        const method = this.methods[30], opt = this._transport.mergeOptions(options);
+        const method = this.methods[31], opt = this._transport.mergeOptions(options);
         return stackIntercept<ClearCircleRequest, ClearCircleReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: PushText
      */
     pushText(input: PushTextRequest, options?: RpcOptions): UnaryCall<PushTextRequest, PushTextReply> {
-        const method = this.methods[31], opt = this._transport.mergeOptions(options);
+        const method = this.methods[32], opt = this._transport.mergeOptions(options);
         return stackIntercept<PushTextRequest, PushTextReply>("unary", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: FollowText
      */
     followText(input: FollowTextRequest, options?: RpcOptions): ServerStreamingCall<FollowTextRequest, TextEvent> {
-        const method = this.methods[32], opt = this._transport.mergeOptions(options);
+        const method = this.methods[33], opt = this._transport.mergeOptions(options);
         return stackIntercept<FollowTextRequest, TextEvent>("serverStreaming", this._transport, method, opt, input);
     }
     /**
      * @generated from protobuf rpc: SetCursor
      */
     setCursor(input: SetCursorRequest, options?: RpcOptions): UnaryCall<SetCursorRequest, SetCursorReply> {
-        const method = this.methods[33], opt = this._transport.mergeOptions(options);
+        const method = this.methods[34], opt = this._transport.mergeOptions(options);
         return stackIntercept<SetCursorRequest, SetCursorReply>("unary", this._transport, method, opt, input);
     }
 }

@@ -1068,6 +1068,51 @@ export interface WriteReply {
     isUndoTooLarge?: boolean;
 }
 /**
+ * @generated from protobuf message lattice.rows.v1.InsertManyRequest
+ */
+export interface InsertManyRequest {
+    /**
+     * @generated from protobuf field: string table = 1
+     */
+    table: string;
+    /**
+     * One for each row.
+     *
+     * @generated from protobuf field: repeated string ids = 2
+     */
+    ids: string[];
+    /**
+     * @generated from protobuf field: repeated lattice.rows.v1.Column columns = 3
+     */
+    columns: Column[];
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.InsertManyReply
+ */
+export interface InsertManyReply {
+}
+/**
+ * @generated from protobuf message lattice.rows.v1.Column
+ */
+export interface Column {
+    /**
+     * @generated from protobuf field: string field = 1
+     */
+    field: string;
+    /**
+     * One line of JSON for each row. The line is empty if the row lacks the field.
+     *
+     * @generated from protobuf field: string values = 2
+     */
+    values: string;
+    /**
+     * A table in which each value must be the id of a row.
+     *
+     * @generated from protobuf field: string refers_to = 3
+     */
+    refersTo: string;
+}
+/**
  * @generated from protobuf message lattice.rows.v1.Change
  */
 export interface Change {
@@ -5532,6 +5577,170 @@ class WriteReply$Type extends MessageType<WriteReply> {
  */
 export const WriteReply = /* @__PURE__ */ new WriteReply$Type();
 // @generated message type with reflection information, may provide speed optimized methods
+class InsertManyRequest$Type extends MessageType<InsertManyRequest> {
+    constructor() {
+        super("lattice.rows.v1.InsertManyRequest", [
+            { no: 1, name: "table", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "ids", kind: "scalar", repeat: 2 /*RepeatType.UNPACKED*/, T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "columns", kind: "message", repeat: 2 /*RepeatType.UNPACKED*/, T: () => Column, options: { "lattice.options.v1.named": true } }
+        ]);
+    }
+    create(value?: PartialMessage<InsertManyRequest>): InsertManyRequest {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.table = "";
+        message.ids = [];
+        message.columns = [];
+        if (value !== undefined)
+            reflectionMergePartial<InsertManyRequest>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: InsertManyRequest): InsertManyRequest {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string table */ 1:
+                    message.table = reader.string();
+                    break;
+                case /* repeated string ids */ 2:
+                    message.ids.push(reader.string());
+                    break;
+                case /* repeated lattice.rows.v1.Column columns */ 3:
+                    message.columns.push(Column.internalBinaryRead(reader, reader.uint32(), options));
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: InsertManyRequest, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string table = 1; */
+        if (message.table !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.table);
+        /* repeated string ids = 2; */
+        for (let i = 0; i < message.ids.length; i++)
+            writer.tag(2, WireType.LengthDelimited).string(message.ids[i]);
+        /* repeated lattice.rows.v1.Column columns = 3; */
+        for (let i = 0; i < message.columns.length; i++)
+            Column.internalBinaryWrite(message.columns[i], writer.tag(3, WireType.LengthDelimited).fork(), options).join();
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.InsertManyRequest
+ */
+export const InsertManyRequest = /* @__PURE__ */ new InsertManyRequest$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class InsertManyReply$Type extends MessageType<InsertManyReply> {
+    constructor() {
+        super("lattice.rows.v1.InsertManyReply", []);
+    }
+    create(value?: PartialMessage<InsertManyReply>): InsertManyReply {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        if (value !== undefined)
+            reflectionMergePartial<InsertManyReply>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: InsertManyReply): InsertManyReply {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: InsertManyReply, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.InsertManyReply
+ */
+export const InsertManyReply = /* @__PURE__ */ new InsertManyReply$Type();
+// @generated message type with reflection information, may provide speed optimized methods
+class Column$Type extends MessageType<Column> {
+    constructor() {
+        super("lattice.rows.v1.Column", [
+            { no: 1, name: "field", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 2, name: "values", kind: "scalar", T: 9 /*ScalarType.STRING*/ },
+            { no: 3, name: "refers_to", kind: "scalar", T: 9 /*ScalarType.STRING*/ }
+        ]);
+    }
+    create(value?: PartialMessage<Column>): Column {
+        const message = globalThis.Object.create((this.messagePrototype!));
+        message.field = "";
+        message.values = "";
+        message.refersTo = "";
+        if (value !== undefined)
+            reflectionMergePartial<Column>(this, message, value);
+        return message;
+    }
+    internalBinaryRead(reader: IBinaryReader, length: number, options: BinaryReadOptions, target?: Column): Column {
+        let message = target ?? this.create(), end = reader.pos + length;
+        while (reader.pos < end) {
+            let [fieldNo, wireType] = reader.tag();
+            switch (fieldNo) {
+                case /* string field */ 1:
+                    message.field = reader.string();
+                    break;
+                case /* string values */ 2:
+                    message.values = reader.string();
+                    break;
+                case /* string refers_to */ 3:
+                    message.refersTo = reader.string();
+                    break;
+                default:
+                    let u = options.readUnknownField;
+                    if (u === "throw")
+                        throw new globalThis.Error(`Unknown field ${fieldNo} (wire type ${wireType}) for ${this.typeName}`);
+                    let d = reader.skip(wireType);
+                    if (u !== false)
+                        (u === true ? UnknownFieldHandler.onRead : u)(this.typeName, message, fieldNo, wireType, d);
+            }
+        }
+        return message;
+    }
+    internalBinaryWrite(message: Column, writer: IBinaryWriter, options: BinaryWriteOptions): IBinaryWriter {
+        /* string field = 1; */
+        if (message.field !== "")
+            writer.tag(1, WireType.LengthDelimited).string(message.field);
+        /* string values = 2; */
+        if (message.values !== "")
+            writer.tag(2, WireType.LengthDelimited).string(message.values);
+        /* string refers_to = 3; */
+        if (message.refersTo !== "")
+            writer.tag(3, WireType.LengthDelimited).string(message.refersTo);
+        let u = options.writeUnknownFields;
+        if (u !== false)
+            (u == true ? UnknownFieldHandler.onWrite : u)(this.typeName, message, writer);
+        return writer;
+    }
+}
+/**
+ * @generated MessageType for protobuf message lattice.rows.v1.Column
+ */
+export const Column = /* @__PURE__ */ new Column$Type();
+// @generated message type with reflection information, may provide speed optimized methods
 class Change$Type extends MessageType<Change> {
     constructor() {
         super("lattice.rows.v1.Change", [
@@ -9183,6 +9392,7 @@ export const Rows = /* @__PURE__ */ new ServiceType("lattice.rows.v1.Rows", [
     { name: "Watch", serverStreaming: true, options: { "lattice.options.v1.summary": "Watch the rows of a table, starting with the current ones" }, I: WatchRequest, O: WatchEvent },
     { name: "Changes", serverStreaming: true, options: { "lattice.options.v1.summary": "List the rows that were added, changed or deleted since a cursor" }, I: ChangesRequest, O: ChangesEvent },
     { name: "Write", options: { "lattice.options.v1.summary": "For apps: change rows of several tables in one write" }, I: WriteRequest, O: WriteReply },
+    { name: "InsertMany", options: { "lattice.options.v1.summary": "For apps: add rows to one table in one write" }, I: InsertManyRequest, O: InsertManyReply },
     { name: "Follow", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: load queries, then follow the changes of tables" }, I: FollowRequest, O: FollowEvent },
     { name: "SetPresence", options: { "lattice.options.v1.summary": "For apps: show a value to the members who are online, for 30 seconds" }, I: SetPresenceRequest, O: SetPresenceReply },
     { name: "FollowPresence", serverStreaming: true, options: { "lattice.options.v1.summary": "For apps: follow the values of the members who are online" }, I: FollowPresenceRequest, O: PresenceList },
