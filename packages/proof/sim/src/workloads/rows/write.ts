@@ -25,6 +25,7 @@ export async function write(store: Store, random: Prng): Promise<readonly Uint8A
     });
     return written(store, from, word).map(({ hash }) => hash);
   }
+  if (random.chance(0.06)) return await insertMany(store, random, word);
   const changes = random.chance(0.2) ? twinChanges(random, word) : [issueChange(random, word)];
   const mayUndo = changes.length === 1;
   if (random.chance(0.6)) changes.push(...treeChanges(store, random, word));
@@ -37,6 +38,25 @@ export async function write(store: Store, random: Prng): Promise<readonly Uint8A
   for (const intention of intentions)
     assertAsAsked(appPayload(store, intention, rowsV1.RowsOp)!, changes, word);
   if (mayUndo && random.chance(0.1)) await methods.write({ changes: undo, relations: RELATIONS });
+  return intentions.map(({ hash }) => hash);
+}
+
+/** The usual id may be new, deleted or taken, and others may insert it at the same time. */
+async function insertMany(store: Store, random: Prng, word: string): Promise<readonly Uint8Array[]> {
+  const from = store.log.head.wseq + 1;
+  const table = "issues";
+  const ids = random.chance(0.5) ? [word] : [word, anyId(random)];
+  const issues = ids.map(() => ({ title: word, status: random.pick([undefined, ...STATUSES]) }));
+  const columns = (["title", "status"] as const).map((field) => ({
+    field,
+    values: issues.map((issue) => JSON.stringify(issue[field])).join("\n"),
+  }));
+  await methodsOf(store, rows).insertMany({ table, ids, columns });
+
+  const changes = ids.map((id, at) => Change.create({ table, id, fields: JSON.stringify(issues[at]) }));
+  const intentions = written(store, from, word);
+  for (const intention of intentions)
+    assertAsAsked(appPayload(store, intention, rowsV1.RowsOp)!, changes, word);
   return intentions.map(({ hash }) => hash);
 }
 
