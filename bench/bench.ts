@@ -119,6 +119,7 @@ app compares a list of issues in Chromium with other libraries, which it install
 tables follows rows through an encrypted team with a keeper, beside other libraries:
   --only JOB,...   some of these (default: all except others):
                      small, large   import, checkpoint, join, start and search 10,000 or 100,000 rows, beside SQLite
+                     imports        20,000 and 100,000 rows with insertMany, and 20,000 in transactions and by the command
                      start          a program's first list of 100,000 rows, beside the previous release (run pnpm released first)
                      lists          the first query after a start, a new order by text, and page 30 of a live list
                      snapshot       each further row of a snapshot, in Node

@@ -3,6 +3,7 @@ import { parseArgs } from "node:util";
 import { withScratch } from "./scratch.ts";
 import { empty } from "./tables/jobs/empty.ts";
 import { grown } from "./tables/jobs/grown.ts";
+import { imports } from "./tables/jobs/imports.ts";
 import { lists } from "./tables/jobs/lists.ts";
 import { live } from "./tables/jobs/live.ts";
 import { lone } from "./tables/jobs/lone.ts";
@@ -23,6 +24,7 @@ import { Stage } from "./tables/stage.ts";
 const JOBS: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
   small: (stage) => rows(stage, stage.scaled(10_000), { import: "25 ×", search: "1.5 ×" }),
   large: (stage) => rows(stage, stage.scaled(100_000), { checkpoint: "0.33 ×", memory: "250 MB" }),
+  imports,
   start,
   lists,
   snapshot,

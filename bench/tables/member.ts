@@ -33,7 +33,7 @@ export interface Started {
   readonly firstQueryMs: number;
 }
 
-export const member = await apart(import.meta, { found, join, start, startAndSearch });
+export const member = await apart(import.meta, { found, fill, join, start, startAndSearch });
 
 async function found({ folder, count, token }: Copy & { token: string }): Promise<Founded> {
   const batches = makeBatches(count);
@@ -45,6 +45,22 @@ async function found({ folder, count, token }: Copy & { token: string }): Promis
   const checkpoint = await costOf(() => writeCheckpoint(team));
   await team.close();
   return { folder, count, invite, imported, checkpoint, diskBytes };
+}
+
+/** Like `found`, but it only imports. */
+async function fill({
+  folder,
+  count,
+  token,
+  call,
+}: Copy & { token: string; call: "insertMany" | "insert" }): Promise<number> {
+  const batches = makeBatches(count);
+  const team = await desk.create({ name: "desk", token, device: deviceIn(folder) });
+  await untilIdle();
+  const ms = await ownMs(() => (call === "insert" ? insertInTransactions : importInto)(team, batches));
+  strictEqual(await team.tables.tickets.count(), count);
+  await team.close();
+  return ms;
 }
 
 /** A join ends when the member has counted the rows and has the list. */
@@ -99,6 +115,11 @@ export function deviceIn(folder: string): ReturnType<typeof folderDevice> {
 }
 
 export async function importInto(team: Desk, batches: readonly Ticket[][]): Promise<void> {
+  for (const batch of batches) await team.tables.tickets.insertMany(batch);
+  await team.confirmed();
+}
+
+async function insertInTransactions(team: Desk, batches: readonly Ticket[][]): Promise<void> {
   for (const batch of batches)
     await team.transaction(() => batch.forEach((each) => void team.tables.tickets.insert(each)));
   await team.confirmed();

@@ -23,6 +23,18 @@ export function processMs(): number {
   return (user + system) / 1000;
 }
 
+/** Of the child processes that end during the work. Linux counts it in ticks of 10 ms. */
+export async function childrenMs(work: () => unknown): Promise<number> {
+  const totalMs = (): number => {
+    // The numbers after the program's name begin with the third field. Those of the children are the 16th and 17th.
+    const fields = readFileSync("/proc/self/stat", "utf8").split(") ").at(-1)!.split(" ");
+    return 10 * (Number(fields[13]) + Number(fields[14]));
+  };
+  const beforeMs = totalMs();
+  await work();
+  return totalMs() - beforeMs;
+}
+
 /** Of all threads of this process. */
 export async function ownMs(work: () => unknown): Promise<number> {
   const beforeMs = processMs();
