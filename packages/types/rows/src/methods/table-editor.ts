@@ -13,7 +13,6 @@
 import { LatticeError } from "@lattice/model";
 import type { StateReader } from "@lattice/store";
 import { PART_BYTES_MAX } from "@lattice/yjs/internal";
-import type { CellWrite } from "../gen/lattice/rows/v1/rows.ts";
 import type { Json } from "../query.ts";
 import { kindsOf } from "../state/catalog.ts";
 import { isValue, kindOf, REMOVED } from "../state/content.ts";
@@ -21,7 +20,7 @@ import { StoredRow } from "../state/stored-row.ts";
 import { documentName, documentsOf, generationOf, hasTexts } from "../text/document-name.ts";
 import { loadEditing, type Editing } from "../text/load-editing.ts";
 import { contentsOf, elementOf, type GivenFields } from "../write/contents.ts";
-import { firstCell } from "../write/first-write.ts";
+import { FirstCell } from "../write/first-write.ts";
 import type { RowDraft } from "../write/row-draft.ts";
 import { assertField, assertKind, assertTable } from "./known-names.ts";
 
@@ -101,14 +100,14 @@ export class TableEditor {
   }
 
   /** Like `edit`, for a row that was never written. Returns undefined unless all its fields take plain values. */
-  firstCells(given: Pick<GivenFields, "values"> & WithForms): CellWrite[] | undefined {
+  firstCells(given: Pick<GivenFields, "values"> & WithForms): FirstCell[] | undefined {
     if (given.forms.size > 0) return undefined;
-    const cells: CellWrite[] = [];
+    const cells: FirstCell[] = [];
     for (const [field, content] of contentsOf({ values: given.values })) {
       const kinds = this.#kindsOf(field);
       if (kinds.has("set") || kinds.has("text")) return undefined;
       this.#assertKind(field, kindOf(given.values[field]!), kinds);
-      cells.push(firstCell(field, content));
+      cells.push(new FirstCell(field, content));
     }
     return cells;
   }

@@ -9,7 +9,6 @@ import { counted, LatticeError } from "@lattice/model";
 import {
   Change,
   Change_Kind,
-  type CellWrite,
   type Column,
   type InsertManyReply,
   type InsertManyRequest,
@@ -21,7 +20,7 @@ import { INSERTED_CELL_COUNT_MAX, INSERTED_ROW_COUNT_MAX, VALUE_BYTES_MAX } from
 import { checkFieldName, checkStoredName, idProblem, isCircleTable, OPEN_NAME_MARK } from "../names.ts";
 import { StoredRow } from "../state/stored-row.ts";
 import { fitsInBytes } from "../utf8.ts";
-import { firstCell, firstWrite, isUnwritten } from "./first-write.ts";
+import { FirstCell, firstWrite, isUnwritten } from "./first-write.ts";
 import { assertAllowed, checkSize, opOf, type Context } from "./submit.ts";
 import { inOrder } from "./when-linked.ts";
 
@@ -83,13 +82,13 @@ function firstWritesOf(context: Context, { table, ids, columns }: Rows): RowWrit
 
   const writes: RowWrite[] = [];
   for (let at = 0; at < ids.length; at++) {
-    const row = { table, id: ids[at]!, cells: [] as CellWrite[] };
+    const row = { table, id: ids[at]!, cells: [] as FirstCell[] };
     if (!isUnwritten(context.read, row)) return undefined;
     for (const { field, lines } of columns) {
       const value = lines[at]!;
       if (value === NO_VALUE) continue;
       if (!fitsInBytes(value, VALUE_BYTES_MAX) || !isCanonical(value)) return undefined;
-      row.cells.push(firstCell(field, value));
+      row.cells.push(new FirstCell(field, value));
     }
     const write = firstWrite(row);
     if (write === undefined) return undefined;
