@@ -66,6 +66,7 @@ it("has no call that takes an unknown option", async () => {
     count: [{}],
     update: ["x", {}],
     delete: ["x"],
+    insertMany: [[]],
     restore: ["x"],
   };
   expect(await uncheckedCalls(team.tables.tasks, { leading: rows })).toEqual([]);
