@@ -4,7 +4,7 @@ import { MemoryReplica } from "@lattice/testkit";
 import fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { effort } from "../../../../../test/harness/effort.ts";
-import { rows, rowsV1 } from "../../src/index.ts";
+import { rows, type rowsV1 } from "../../src/index.ts";
 import { INSERTED_ROW_COUNT_MAX, VALUE_BYTES_MAX } from "../../src/limits.ts";
 import { TableEditor } from "../../src/methods/table-editor.ts";
 import { storedName } from "../../src/rules.ts";
@@ -100,7 +100,8 @@ test("new rows with plain values need no draft", async () => {
 });
 
 test("rows with the same id merge by field", async () => {
-  const [ann, ben] = [replica("ann"), replica("ben")];
+  const ann = replica("ann");
+  const ben = replica("ben");
   await ann.methods.insertMany({ table: "t", ids: ["a"], columns: [{ field: "f", values: "1" }] });
   await ben.methods.insertMany({ table: "t", ids: ["a"], columns: [{ field: "g", values: ' "x" ' }] });
   sync(ann, ben);
