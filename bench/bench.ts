@@ -101,7 +101,7 @@ With BENCH_BESIDE=CHECKOUT, put, sync, scale and visit also measure the version 
 
 cluster compares three members of Lattice with three of etcd:
   --quick          fewer rounds and requests
-  --only PART      load, failover, footprint, kubernetes, large, lists, counts or watches; or snapshots, which runs only when it is named
+  --only PART      requests, load, failover, footprint, kubernetes, large, lists, counts or watches; or snapshots, which runs only when it is named
   --of NAME,NAME   compare two of etcd, lattice and lattice-native, or the path of another lattice.js
   --front native   compare lattice-native with lattice
 

@@ -3,7 +3,13 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { versionOf } from "@lattice/testkit/clusters";
 import { commandBeside } from "./beside.ts";
-import { contestantNames, isContestant, startContestant, type Contestant } from "./cluster/contestant.ts";
+import {
+  contestantNames,
+  isContestant,
+  startContestant,
+  titleOf,
+  type Contestant,
+} from "./cluster/contestant.ts";
 import { fillForCounts, measureCounts, measureFirstCount } from "./cluster/counts.ts";
 import { measureFailover } from "./cluster/failover.ts";
 import { measureFootprint, type Footprint } from "./cluster/footprint.ts";
@@ -11,9 +17,16 @@ import { measureUnderKubernetes, type Memory } from "./cluster/kubernetes.ts";
 import { measureLarge, reportLarge } from "./cluster/large.ts";
 import { fillForLists, measureLists, reportLists, type ListFigures } from "./cluster/lists.ts";
 import type { SecondsByJob } from "./cluster/processor-time.ts";
+import {
+  fillForRequests,
+  firstPuts,
+  measureRequests,
+  warmRows,
+  type RequestRow,
+} from "./cluster/requests.ts";
 import { measureResume, WATCH_COUNT } from "./cluster/resume.ts";
 import { fillForSnapshots, measureSnapshots } from "./cluster/snapshots.ts";
-import { measure, rows as allRows, type Measured, type Row } from "./cluster/workload.ts";
+import { measure, rows as allRows, type Row, type Speed } from "./cluster/workload.ts";
 import { median, rate } from "./report.ts";
 import { withScratch } from "./scratch.ts";
 
@@ -48,6 +61,8 @@ const QUICK: Extent = {
  * takes about 10,000 puts.
  */
 const WARM_UP_ROUNDS = 2;
+/** The rounds of the part `requests` are shorter. */
+const WARM_REQUEST_ROUNDS = 4;
 
 export async function benchCluster(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
@@ -69,31 +84,25 @@ export async function benchCluster(args: readonly string[]): Promise<void> {
   console.log(
     `\ncluster: ${names[1]} compared with ${names[0]}, medians of ${extent.rounds} alternating rounds`,
   );
-  if (values.only === undefined || values.only === "kubernetes") await reportKubernetes(names);
-  if (values.only === "kubernetes") return;
-  await withScratch(async (directory) => {
-    const contestants: Contestant[] = [];
-    try {
-      for (const [at, name] of names.entries()) {
-        contestants.push(await startContestant(name, join(directory, `${at}`), Number(values.members)));
-      }
-      const [first, second] = contestants as [Contestant, Contestant];
-      const wants = (part: string): boolean => values.only === undefined || values.only === part;
-      if (wants("load")) await reportLoad([first, second], { ...extent, chosen: values.rows });
-      if (wants("failover") && Number(values.members) >= 3) await reportFailover([first, second], extent);
-      if (wants("footprint")) await reportFootprint([first, second], extent);
-      if (wants("lists")) await reportAllLists([first, second], extent);
-      if (wants("counts")) await reportCounts([first, second], extent);
-      if (wants("watches")) await reportResume([first, second]);
-      // The size of a snapshot is right only in a new cluster.
-      if (values.only === "snapshots") await reportSnapshots([first, second], extent);
-      if (wants("large")) {
-        const keyCount = Math.round(300_000 * extent.share);
-        const options = { keyCount, chosen: values.rows };
-        reportLarge(names, [await measureLarge(first, options), await measureLarge(second, options)]);
-      }
-    } finally {
-      for (const { cluster } of contestants) await cluster.end();
+  const wants = (part: string): boolean => values.only === undefined || values.only === part;
+  const size = Number(values.members);
+  if (wants("kubernetes")) await reportKubernetes(names);
+  if (wants("requests")) await reportRequests(names, { ...extent, size, chosen: values.rows });
+  if (values.only === "kubernetes" || values.only === "requests") return;
+  await withContestants(names, size, async (contestants) => {
+    const [first, second] = contestants as Pair;
+    if (wants("load")) await reportLoad([first, second], { ...extent, chosen: values.rows });
+    if (wants("failover") && size >= 3) await reportFailover([first, second], extent);
+    if (wants("footprint")) await reportFootprint([first, second], extent);
+    if (wants("lists")) await reportAllLists([first, second], extent);
+    if (wants("counts")) await reportCounts([first, second], extent);
+    if (wants("watches")) await reportResume([first, second]);
+    // The size of a snapshot is right only in a new cluster.
+    if (values.only === "snapshots") await reportSnapshots([first, second], extent);
+    if (wants("large")) {
+      const keyCount = Math.round(300_000 * extent.share);
+      const options = { keyCount, chosen: values.rows };
+      reportLarge(names, [await measureLarge(first, options), await measureLarge(second, options)]);
     }
   });
 }
@@ -109,7 +118,8 @@ function mayRun(names: readonly string[], only: string | undefined): boolean {
     process.exitCode = 2;
     return false;
   }
-  const needsLoad = only === undefined || !["lists", "counts", "snapshots", "large"].includes(only);
+  const needsLoad =
+    only === undefined || !["requests", "lists", "counts", "snapshots", "large"].includes(only);
   const missing = [
     ...(needsLoad && versionOf("h2load", "--version") === undefined
       ? ["h2load (Debian: nghttp2-client)"]
@@ -127,37 +137,80 @@ async function reportLoad(pair: Pair, { rounds, share, chosen }: Extent & { chos
   const rows = allRows.filter(({ name }) => name.includes(chosen));
   // Reads need the key.
   for (const contestant of pair) await measure(contestant, { ...allRows[0]!, requests: 1 });
-  const results = new Map<string, Measured[]>();
-  for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
-    for (const row of rows) {
-      // The order alternates between rounds.
-      for (const contestant of round % 2 === 0 ? pair : pair.toReversed()) {
-        const key = keyOf(row, contestant);
-        const measured = await measure(contestant, { ...row, requests: Math.ceil(row.requests * share) });
-        if (round >= 0) results.set(key, [...(results.get(key) ?? []), measured]);
+  printTitles(pair.map(({ name }) => name));
+  await reportRows(pair, { rows, rounds, warmUpRounds: WARM_UP_ROUNDS }, (contestant, row) =>
+    measure(contestant, { ...row, requests: Math.ceil(row.requests * share) }),
+  );
+}
+
+/** Runs the rows whose names contain `chosen`. Each round of the first puts has new clusters, which run alone. */
+async function reportRequests(
+  names: readonly string[],
+  { rounds, size, chosen }: Extent & { size: number; chosen: string },
+): Promise<void> {
+  const isChosen = ({ name }: RequestRow): boolean => name.includes(chosen);
+  printTitles(names);
+  const rows = warmRows.filter(isChosen);
+  // These rows come first, so that the client is equally warm for the first puts of both clusters.
+  await withContestants(names, size, async (pair) => {
+    for (const contestant of pair) await fillForRequests(contestant);
+    await reportRows(pair, { rows, rounds, warmUpRounds: WARM_REQUEST_ROUNDS }, measureRequests);
+  });
+  if (!isChosen(firstPuts)) return;
+  await reportRows(names, { rows: [firstPuts], rounds, warmUpRounds: 0 }, (name, row) =>
+    withContestants([name], size, ([contestant]) => measureRequests(contestant!, row)),
+  );
+}
+
+function withContestants<T>(
+  names: readonly string[],
+  size: number,
+  body: (contestants: readonly Contestant[]) => Promise<T>,
+): Promise<T> {
+  return withScratch(async (directory) => {
+    const contestants: Contestant[] = [];
+    try {
+      for (const [at, name] of names.entries())
+        contestants.push(await startContestant(name, join(directory, `${at}`), size));
+      return await body(contestants);
+    } finally {
+      for (const { cluster } of contestants) await cluster.end();
+    }
+  });
+}
+
+type Titled = Pick<Row, "name" | "goal">;
+
+/** Measures each row for both sides, whose order alternates between rounds. */
+async function reportRows<Side, R extends Titled>(
+  sides: readonly Side[],
+  { rows, rounds, warmUpRounds }: { rows: readonly R[]; rounds: number; warmUpRounds: number },
+  measureRow: (side: Side, row: R) => Promise<Speed>,
+): Promise<void> {
+  if (rows.length === 0) return;
+  const results = new Map<R, [Speed[], Speed[]]>(rows.map((row) => [row, [[], []]]));
+  for (let round = -warmUpRounds; round < rounds; round++) {
+    for (const [row, speeds] of results) {
+      for (const at of round % 2 === 0 ? [0, 1] : [1, 0]) {
+        const speed = await measureRow(sides[at]!, row);
+        if (round >= 0) speeds[at]!.push(speed);
       }
     }
   }
-  printTitles(pair);
-  for (const row of rows)
-    printRow(row, pair.map((contestant) => results.get(keyOf(row, contestant))!) as never);
-  const foreign = median([...results.values()].flat().map(({ foreignCores }) => foreignCores));
+  for (const [row, speeds] of results) printRow(row, speeds);
+  const foreign = median([...results.values()].flat(2).map(({ foreignCores }) => foreignCores));
   console.log(`other processes used ${foreign.toFixed(2)} cores during the test`);
 }
 
-function keyOf(row: Row, { directory }: Contestant): string {
-  return `${row.name} ${directory}`;
-}
-
-function printTitles([first, second]: Pair): void {
-  const columns = ["", first.name, second.name, "ratio", "target", "p50 ms", "p99 ms", "CPU µs/op", "ratio"];
+function printTitles(names: readonly string[]): void {
+  const columns = ["", ...names.map(titleOf), "ratio", "target", "p50 ms", "p99 ms", "CPU µs/op", "ratio"];
   console.log(columns.map((column, at) => column.padStart(WIDTHS[at]!)).join(" "));
 }
 
 const WIDTHS = [24, 12, 12, 8, 7, 15, 15, 15, 8];
 
-function printRow(row: Row, [first, second]: readonly [readonly Measured[], readonly Measured[]]): void {
-  const both = (figure: (measured: Measured) => number): [number, number] => [
+function printRow(row: Titled, [first, second]: readonly [readonly Speed[], readonly Speed[]]): void {
+  const both = (figure: (speed: Speed) => number): [number, number] => [
     median(first.map(figure)),
     median(second.map(figure)),
   ];

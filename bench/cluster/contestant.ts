@@ -23,6 +23,10 @@ export function isContestant(name: string): boolean {
   return contestantNames.includes(name) || name.endsWith(".js");
 }
 
+export function titleOf(name: string): string {
+  return name in kinds ? name : "other";
+}
+
 export interface Contestant {
   readonly name: string;
   /** Contains the data directories of the members. */
@@ -36,7 +40,7 @@ export async function startContestant(name: string, directory: string, size: num
   const { program, flags } = kinds[name] ?? { program: lattice(resolve(name)), flags: [] };
   const cluster = await TestCluster.start({ program, size, directory, flags });
   const entry = program === etcd ? undefined : name in kinds ? LATTICE : resolve(name);
-  return { name: name in kinds ? name : "other", directory, cluster, entry };
+  return { name: titleOf(name), directory, cluster, entry };
 }
 
 /** The command of a member with kubeadm's flags, which are meant for etcd 3.6. */

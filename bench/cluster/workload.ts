@@ -4,7 +4,7 @@ import type { Contestant } from "./contestant.ts";
 import { runLoad, type LoadResult } from "./h2load.ts";
 import { measureProcessors, type ProcessorUse } from "./processor-time.ts";
 
-const VALUE_BYTES = 256;
+export const VALUE_BYTES = 256;
 
 export interface Row {
   readonly name: string;
@@ -25,11 +25,11 @@ export const rows: readonly Row[] = [
   { name: "serializable get, 100", kind: "serializable get", inFlight: 100, requests: 30_000, goal: 1.2 },
 ];
 
-export interface Measured extends LoadResult, ProcessorUse {
+export interface Speed extends Omit<LoadResult, "dataBytes">, ProcessorUse {
   readonly requests: number;
 }
 
-export async function measure(contestant: Contestant, row: Row): Promise<Measured> {
+export async function measure(contestant: Contestant, row: Row): Promise<Speed> {
   const leader = await contestant.cluster.leader();
   const { path, message } = requestOf(row);
   const before = await revisionOf(leader.address);
