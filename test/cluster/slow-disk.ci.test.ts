@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ProcessCluster } from "../harness/clusters/process-cluster.ts";
 import { until } from "../harness/until.ts";
 import { calls, EtcdClient, type MemberProcess } from "../../packages/proof/testkit/src/clusters/index.ts";
-import { canDelayDisks, delayDisk, FOREVER_MS, SYNCS, WRITES } from "./chaos/delay-disk.ts";
+import { canDelayDisks, delayDisk, FOREVER_MS, SYNCS, WRITES_AND_SYNCS } from "./chaos/delay-disk.ts";
 
 const CALL = { deadlineMs: 60_000 };
 
@@ -30,7 +30,7 @@ describe.skipIf(!canDelayDisks)("a member's disk", () => {
     // After fast writes, a stall is the greatest surprise.
     for (let left = 50; left > 0; left--) await put(healthy, 1);
 
-    const restore = await delayDisk(sick.pid, { calls: `${WRITES},${SYNCS}`, ms: FOREVER_MS });
+    const restore = await delayDisk(sick.pid, { calls: WRITES_AND_SYNCS, ms: FOREVER_MS });
     try {
       const leaderAfterPut = () => put(healthy, 1).then(async () => (await cluster.leader()).name);
       await until(async () => expect(await leaderAfterPut()).not.toBe(sick.name));

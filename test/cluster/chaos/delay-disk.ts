@@ -5,7 +5,8 @@ import { once } from "node:events";
 export const canDelayDisks: boolean = spawnSync("strace", ["-qq", "-e", "trace=none", "true"]).status === 0;
 
 export const SYNCS = "fdatasync,fsync";
-export const WRITES = "pwrite64,pwritev";
+/** The Raft log syncs within its writes, so `SYNCS` alone hold up only the state and new files. */
+export const WRITES_AND_SYNCS = `pwrite64,pwritev,${SYNCS}`;
 /** Longer than any run. */
 export const FOREVER_MS = 86_400_000;
 

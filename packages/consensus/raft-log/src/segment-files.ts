@@ -8,9 +8,11 @@
  *  4. Once the log is open, only the thread pool waits for the disk. Any write or sync can stall for minutes, however
  *     fast the last one was, and the member must go on answering.
  *  5. A write succeeds only if the segment is still at its path, and has the previous frame. An older copy of it lacks that.
+ *  6. On Linux, one call writes and syncs a frame, which saves a trip to the thread pool.
  */
 import {
   close,
+  closeSync,
   constants,
   fdatasync,
   fdatasyncSync,
@@ -45,6 +47,8 @@ const ZEROS = new Uint8Array(64 << 10);
 
 /** A read that notes the time of access may wait for the disk. Only Linux has the flag that prevents it. */
 const SEGMENT_FLAGS = constants.O_RDWR | (constants.O_NOATIME ?? 0);
+/** On Linux, such a write is as durable as with `fdatasync`. On macOS, it would stay in the cache of the drive. */
+const SYNCED_WRITES = process.platform === "linux" ? constants.O_DSYNC : 0;
 const SECTOR = Buffer.alloc(SECTOR_BYTES);
 
 const openFile = promisify(open);
@@ -59,6 +63,8 @@ const unlinkFile = promisify(unlink);
 interface Segment {
   readonly number: number;
   readonly fd: number;
+  /** The same file with `SYNCED_WRITES`. Zeros go through `fd`, because they need far fewer syncs than writes. */
+  readonly frameFd: number;
   readonly inode: bigint;
   readonly bytes: number;
 }
@@ -116,18 +122,25 @@ export class SegmentFiles implements LogDisk {
     this.#watch = new DirectoryWatch(options.directory);
     const { segment, segmentBytes } = options.current;
     if (segment === 0) return;
-    const fd = openSegment(segmentPath(options.directory, segment));
-    this.#current = { number: segment, fd, inode: fstatSync(fd, { bigint: true }).ino, bytes: segmentBytes };
+    const fd = openSegment(this.#path(segment), 0);
+    try {
+      const inode = fstatSync(fd, { bigint: true }).ino;
+      const frameFd = openSegment(this.#path(segment), SYNCED_WRITES);
+      this.#current = { number: segment, fd, frameFd, inode, bytes: segmentBytes };
+    } catch (error) {
+      closeSync(fd);
+      throw error;
+    }
   }
 
   async write(to: SegmentWrite): Promise<void> {
     const { bytes, offset } = to;
     try {
-      const { fd } = to.offset === 0 ? await this.#begin(to) : this.#current!;
+      const { fd, frameFd } = to.offset === 0 ? await this.#begin(to) : this.#current!;
       // The full check runs beside the write, because each request to the thread pool would delay it.
       const [isInPlace] = await Promise.all([
         this.#isStillInPlace(fd) || this.#isInPlace(),
-        this.#writeDurably(fd, to),
+        this.#writeDurably(frameFd, to),
       ]);
       if (!isInPlace) {
         // A frame after a gap would count as damage in a copy that has overwritten the segment.
@@ -141,10 +154,10 @@ export class SegmentFiles implements LogDisk {
     if (offset + bytes.length > to.segmentBytes / 2) this.#next ??= this.#prepare(to.segment + 1);
   }
 
-  async #writeDurably(fd: number, { bytes, offset }: SegmentWrite): Promise<void> {
-    await writeAll(fd, bytes, offset);
+  async #writeDurably(frameFd: number, { bytes, offset }: SegmentWrite): Promise<void> {
     const sinceMs = performance.now();
-    await syncFile(fd);
+    await writeAll(frameFd, bytes, offset);
+    if (SYNCED_WRITES === 0) await syncFile(frameFd);
     this.#options.onSync?.(performance.now() - sinceMs);
   }
 
@@ -205,8 +218,8 @@ export class SegmentFiles implements LogDisk {
   async close(): Promise<void> {
     const next = await this.#next;
     this.#next = undefined;
-    if (next) await closeFile(next.fd);
-    if (this.#current) await closeFile(this.#current.fd);
+    if (next) await closeSegment(next);
+    if (this.#current) await closeSegment(this.#current);
     this.#current = undefined;
   }
 
@@ -219,7 +232,7 @@ export class SegmentFiles implements LogDisk {
     const before = this.#current;
     this.#current = { ...next, bytes: segmentBytes };
     this.#last = undefined;
-    if (before) await closeFile(before.fd);
+    if (before) await closeSegment(before);
     return this.#current;
   }
 
@@ -238,7 +251,8 @@ export class SegmentFiles implements LogDisk {
     try {
       await this.#fill(fd, 0, bytes);
       await system.syncInBackground(this.#options.directory);
-      return { number, fd, inode: (await statFile(fd, { bigint: true })).ino, bytes };
+      const inode = (await statFile(fd, { bigint: true })).ino;
+      return { number, fd, frameFd: await openFile(path, SEGMENT_FLAGS | SYNCED_WRITES), inode, bytes };
     } catch (error) {
       // Free the space. The first error matters more than a failure to do so.
       await Promise.allSettled([closeFile(fd), unlinkFile(path)]);
@@ -260,14 +274,18 @@ export class SegmentFiles implements LogDisk {
   }
 }
 
-function openSegment(path: string): number {
+function openSegment(path: string, flags: number): number {
   try {
-    return openSync(path, SEGMENT_FLAGS);
+    return openSync(path, SEGMENT_FLAGS | flags);
   } catch (error) {
     // Only the owner of a file may leave its time of access alone.
     if (systemErrorName(error) !== "EPERM") throw error;
-    return openSync(path, constants.O_RDWR);
+    return openSync(path, constants.O_RDWR | flags);
   }
+}
+
+async function closeSegment({ fd, frameFd }: Segment): Promise<void> {
+  await Promise.all([closeFile(fd), closeFile(frameFd)]);
 }
 
 function frameStart(frame: Uint8Array, offset: number): FrameStart {

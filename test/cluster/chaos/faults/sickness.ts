@@ -2,7 +2,14 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { MemberProcess } from "../../../../packages/proof/testkit/src/clusters/index.ts";
 import type { ChaosWorld } from "../chaos-world.ts";
-import { canDelayDisks, delayDisk, FOREVER_MS, SYNCS, WRITES, type DiskDelay } from "../delay-disk.ts";
+import {
+  canDelayDisks,
+  delayDisk,
+  FOREVER_MS,
+  SYNCS,
+  WRITES_AND_SYNCS,
+  type DiskDelay,
+} from "../delay-disk.ts";
 import type { Draw, Fault, Undo } from "./fault.ts";
 import { release, takeTarget } from "./target.ts";
 
@@ -19,7 +26,11 @@ export const slowDisk: Fault = {
     if (!canDelayDisks) return undefined;
     const ms = DELAYS_MS[draw.pick(DELAYS_MS.length)]!;
     const members = await takeTargets(world, draw, draw.pick(4) === 0 ? world.size : 1);
-    return delayDisks(world, members, { calls: SYNCS, ms, what: `delay each sync by ${ms} ms` });
+    return delayDisks(world, members, {
+      calls: WRITES_AND_SYNCS,
+      ms,
+      what: `delay each write and sync by ${ms} ms`,
+    });
   },
 };
 
@@ -29,7 +40,7 @@ export const stalledDisk: Fault = {
   sparesLeases: true,
   async begin(world, draw) {
     if (!canDelayDisks) return undefined;
-    const calls = draw.pick(2) === 0 ? SYNCS : `${WRITES},${SYNCS}`;
+    const calls = draw.pick(2) === 0 ? SYNCS : WRITES_AND_SYNCS;
     return delayDisks(world, await takeTargets(world, draw, 1), {
       calls,
       ms: FOREVER_MS,
