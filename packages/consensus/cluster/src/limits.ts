@@ -14,8 +14,6 @@ export const SHORT_RANGE_BYTES = 64 << 10;
  * receives it.
  */
 export const HELD_RANGE_BYTES = 1 << 20;
-/** The size of such a part. Each takes a turn of the event loop, but from 128 KiB on it would need a memory map. */
-export const RANGE_PART_BYTES = 120 << 10;
 /** As in etcd. Only a transaction or a range can have a response this large. */
 export const RESPONSE_BYTES_MAX = 2 ** 31 - 1;
 /** Keys or ids in one part of an answer about leases. */

@@ -39,17 +39,24 @@ export interface Block {
 
 const BLOCK_KEY_BYTES = 12;
 
-/** All histories share the block of the last `peek`, because each write starts a new history. */
+/** All histories share the block of the last peek, because each write starts a new history. */
 const peekBuffer = new Uint8Array(REUSED_BLOCK_BYTES);
 const peekKey = new Uint8Array(BLOCK_KEY_BYTES);
 let peekCount = 0;
+
+interface PeekedBlock extends BlockId {
+  readonly bytes: Uint8Array | undefined;
+  /** The bytes are valid as long as this is the `peekCount`. */
+  readonly count: number;
+  /** The position of the change that was found last. The next one often follows it. */
+  at: number;
+}
 
 export class History {
   readonly #table: TableReader;
   /** Keys that were written together are often read together. */
   #memo: Block | undefined;
-  /** Valid as long as `count` is the `peekCount`. */
-  #peeked: (BlockId & { readonly bytes: Uint8Array | undefined; readonly count: number }) | undefined;
+  #peeked: PeekedBlock | undefined;
 
   constructor(table: TableReader) {
     this.#table = table;
@@ -60,15 +67,22 @@ export class History {
     return changeIn(this.block(location.blockMain, location.blockSub), location);
   }
 
-  /** Like `change`, without new memory. The result is valid until the next `peek` at any history. */
-  peek(location: Location): Change | undefined {
-    const { blockMain: main, blockSub: sub } = location;
+  /** The key-value of `change`, without new memory. It is valid until the next peek at any history. */
+  peekKeyValue(location: Location): Uint8Array | undefined {
+    const block = this.#peekBlock(location);
+    if (block.bytes === undefined) return undefined;
+    const at = findChange(block.bytes, location, block.at) ?? findChange(block.bytes, location);
+    if (at === undefined) return undefined;
+    block.at = at;
+    return readChange(block.bytes, at, block.main).keyValue;
+  }
+
+  #peekBlock({ blockMain: main, blockSub: sub }: Location): PeekedBlock {
     const last = this.#peeked;
-    if (last?.count === peekCount && last.main === main && last.sub === sub)
-      return changeIn(last.bytes, location);
+    if (last?.count === peekCount && last.main === main && last.sub === sub) return last;
     const count = ++peekCount;
-    this.#peeked = { main, sub, count, bytes: this.#table.get(blockKey(main, sub, peekKey), peekBuffer) };
-    return changeIn(this.#peeked.bytes, location);
+    const bytes = this.#table.get(blockKey(main, sub, peekKey), peekBuffer);
+    return (this.#peeked = { main, sub, count, bytes, at: 0 });
   }
 
   /** Starts with the block that may contain `from`. Do not continue it after a write. */
@@ -170,9 +184,9 @@ export class HistoryWriter extends History {
   }
 
   /** The last block may grow after it was peeked at. */
-  override peek(location: Location): Change | undefined {
+  override peekKeyValue(location: Location): Uint8Array | undefined {
     const isInTail = location.blockMain === this.#tailId.main && location.blockSub === this.#tailId.sub;
-    return isInTail ? this.change(location) : super.peek(location);
+    return isInTail ? this.change(location)?.keyValue : super.peekKeyValue(location);
   }
 
   protected override block(main: number, sub: number): Uint8Array | undefined {

@@ -42,6 +42,8 @@ export const BYTES_PER_STEP = 256 << 10;
  * more.
  */
 export const KEPT_BYTES_MAX = 64 << 20;
+/** The key-values of a range are in parts of up to this size. From 128 KiB on, each would need a memory map. */
+export const PART_BYTES_MAX = 120 << 10;
 /** Blocks hashed in one step. */
 export const BLOCKS_PER_STEP = 100;
 /** Keys that a transaction or a batch of writes handles in one step, which takes a few milliseconds. */

@@ -1,6 +1,6 @@
 import { EtcdError, etcdserverpb } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
-import { KeySpace, MVCC_TABLES, type KeySpaceWriter, type RangeResult } from "@lattice/mvcc";
+import { KeySpace, keyValuesIn, MVCC_TABLES, type KeySpaceWriter, type RangeResult } from "@lattice/mvcc";
 import { MemoryStorage, type TableReader } from "@lattice/storage";
 import fc from "fast-check";
 import { expect, it, vi } from "vitest";
@@ -129,9 +129,10 @@ it("counts equal the number of keys in a list, whatever happens before and betwe
       let step = steps.next();
       for (; step.done !== true; step = steps.next())
         if (changes.length > 0) await perform(world, changes.pop()!);
-      const { length } = list.keyValues;
-      const keyValues = list.keyValues.slice(0, limit);
-      expect(step.value).toMatchObject({ count: length, keyValues, more: limit > 0 && length > limit });
+      const keyValues = keyValuesIn(list.fields);
+      const { length } = keyValues;
+      expect(step.value).toMatchObject({ count: length, more: limit > 0 && length > limit });
+      expect(keyValuesIn((step.value as RangeResult).fields)).toEqual(keyValues.slice(0, limit));
     }
   });
   await fc.assert(property, { numRuns: effort(60, 600) });

@@ -1,7 +1,14 @@
 import { etcdserverpb, type EtcdError } from "@lattice/etcd-proto";
 import { utf8 } from "@lattice/model";
 import { openLmdbStorage } from "@lattice/storage";
-import { KEY_BYTES_MAX, KeySpace, LongRange, MVCC_TABLES, type RangeResult } from "@lattice/mvcc";
+import {
+  KEY_BYTES_MAX,
+  KeySpace,
+  keyValuesIn,
+  LongRange,
+  MVCC_TABLES,
+  type RangeResult,
+} from "@lattice/mvcc";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -192,7 +199,7 @@ describe("a read in steps", () => {
       const { done, value } = steps.next();
       if (done) {
         expect(value).toMatchObject({ count: 2 * KEYS_PER_STEP, revision: 2 * KEYS_PER_STEP + 1 });
-        expect((value as RangeResult).keyValues).toHaveLength(2 * KEYS_PER_STEP);
+        expect(keyValuesIn((value as RangeResult).fields)).toHaveLength(2 * KEYS_PER_STEP);
         break;
       }
       count += 1;
@@ -230,18 +237,18 @@ describe("a read in steps", () => {
     ["without values", { keysOnly: true }],
   ])("returns a long range %s unchanged, despite concurrent writes, compactions and sweeps", (_, request) => {
     const world = filled(300);
-    const { keyValues, ...rest } = finish(stepsOf(world, request)) as RangeResult;
+    const { fields, ...rest } = finish(stepsOf(world, request)) as RangeResult;
     const range = long(stepsOf(world, request, 1_000));
     expect(range).toMatchObject(rest);
     const found: Uint8Array[] = [];
-    for (const portion of range.portions(500)) {
-      found.push(...portion);
+    for (const part of range.fields(500)) {
+      found.push(...keyValuesIn([part]));
       for (let index = 0; index < 300; index += 7) world.put(keyAt(index), `after ${found.length}`);
       world.delete(keyAt(found.length), keyAt(found.length + 20));
       world.compact(world.keySpace.revision);
       world.sweep(50);
     }
-    expect(found).toEqual(keyValues);
+    expect(found).toEqual(keyValuesIn(fields));
   });
 
   it("reports the encoded size of a long range", () => {
@@ -258,12 +265,12 @@ describe("a read in steps", () => {
     const value = new Uint8Array(1 << 20);
     const keyCount = KEPT_BYTES_MAX / value.length + 1;
     for (let index = 0; index < keyCount; index++) world.put(keyAt(index), value);
-    const portions = long(stepsOf(world, {}, 1_000)).portions(1);
-    expect(portions.next().value).toHaveLength(1);
+    const parts = long(stepsOf(world, {}, 1_000)).fields(1);
+    expect(keyValuesIn([parts.next().value as Uint8Array])).toHaveLength(1);
     world.delete("\0", "\0");
     world.compact(world.keySpace.revision);
     world.sweep(1_000);
-    expect(() => portions.next()).toThrow(refused("compacted"));
+    expect(() => parts.next()).toThrow(refused("compacted"));
   });
 });
 

@@ -2,7 +2,7 @@
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { ImportStep } from "../gen/lattice/cluster/v1/import.ts";
 import { decodeStoreRequest, type StoreRequest } from "../store/store-request.ts";
-import { decodePut } from "../wire/decode-request.ts";
+import { decodePut, decodeTxn } from "../wire/decode-request.ts";
 import {
   decodeLeaseCheckpoints,
   decodeLeaseExpiry,
@@ -30,6 +30,7 @@ export type Command =
   | { readonly kind: "auth"; readonly message: undefined };
 
 const PUT = { fromBinary: decodePut };
+const TXN = { fromBinary: decodeTxn };
 
 /** Returns undefined if the request is invalid or unknown to this version. */
 export function commandOf({ kind, body }: ClusterRequest): Command | undefined {
@@ -39,7 +40,7 @@ export function commandOf({ kind, body }: ClusterRequest): Command | undefined {
     case RequestKind.DELETE_RANGE:
       return decoded(kind, etcdserverpb.DeleteRangeRequest, body);
     case RequestKind.TXN:
-      return decoded(kind, etcdserverpb.TxnRequest, body);
+      return decoded(kind, TXN, body);
     case RequestKind.COMPACT:
       return decoded(kind, etcdserverpb.CompactionRequest, body);
     case RequestKind.LEASE_GRANT:

@@ -5,18 +5,15 @@ import { isLongResponse, LongRange, type RangeResult } from "@lattice/mvcc";
 import type { IMessageType } from "@protobuf-ts/runtime";
 import type { AuthGate } from "../auth/auth-gate.ts";
 import type { MemberCounts } from "../http/metrics/member-counts.ts";
-import { HELD_RANGE_BYTES, RANGE_PART_BYTES, REQUEST_BYTES_MAX, SHORT_RANGE_BYTES } from "../limits.ts";
+import { HELD_RANGE_BYTES, REQUEST_BYTES_MAX, SHORT_RANGE_BYTES } from "../limits.ts";
 import type { Done } from "../machine/outcome.ts";
 import { RequestKind, type RequestSession, type RequestUser } from "../machine/request.ts";
 import { sessionOf } from "../sessions/session-metadata.ts";
-import { decodePut, decodeRange } from "../wire/decode-request.ts";
+import { decodePut, decodeRange, decodeTxn } from "../wire/decode-request.ts";
 import type { HeaderWriter } from "../wire/header-writer.ts";
 import { encodeLongResponse } from "../wire/long-response.ts";
-import {
-  encodeLongRangeResponse,
-  encodeRangeResponse,
-  longRangeResponseBytes,
-} from "../wire/range-response.ts";
+import { encodePutsResponse } from "../wire/puts-response.ts";
+import { encodeRangeResponse, rangeResponseParts } from "../wire/range-response.ts";
 import { elementsMaxOf } from "../wire/request-bounds.ts";
 import {
   checkDeleteRange,
@@ -82,6 +79,7 @@ interface Proposal {
 const { PutRequest, RangeRequest, DeleteRangeRequest, TxnRequest, CompactionRequest } = etcdserverpb;
 const PUT = { typeName: PutRequest.typeName, fields: PutRequest.fields, fromBinary: decodePut };
 const RANGE = { typeName: RangeRequest.typeName, fields: RangeRequest.fields, fromBinary: decodeRange };
+const TXN = { typeName: TxnRequest.typeName, fields: TxnRequest.fields, fromBinary: decodeTxn };
 const { PutResponse, DeleteRangeResponse, TxnResponse, CompactionResponse } = etcdserverpb;
 
 export function* kvService(options: KvServiceOptions): ServiceMethods {
@@ -162,10 +160,9 @@ class KvService {
       const session = sessionOf(call.metadata);
       // Deletions must work in a full cluster, because they are the way to make space.
       if (puts && (session === undefined || !wasDone(session))) checkRoom(bytes.length);
-      return this.#answer(
-        TxnResponse,
-        await this.#propose(call, { kind: RequestKind.TXN, body: bytes, session }),
-      );
+      const done = await this.#propose(call, { kind: RequestKind.TXN, body: bytes, session });
+      const response = done.response as etcdserverpb.TxnResponse;
+      return encodePutsResponse(this.#header(done), response) ?? this.#answer(TxnResponse, done);
     }
     return counts.requests.readOnlyTxns.timeRead(() => this.#readTxn(bytes, call, serializable));
   }
@@ -192,7 +189,7 @@ class KvService {
     const { gate, reader, counts } = this.#options;
     await this.#barrier(call, serializable);
     return gate.asCaller(call, (user): Answer => {
-      const request = TxnRequest.fromBinary(bytes);
+      const request = decodeTxn(bytes);
       const { done, value } = reader.txn(request, user, SHORT_RANGE_BYTES).next();
       if (done !== true || isLongResponse(value)) return () => this.#longTxn(bytes, call);
       counts.operations.countReadOnlyTxn(request, value);
@@ -203,7 +200,7 @@ class KvService {
   /** Like a long range, it starts again when the connection has a free slot. */
   async #longTxn(bytes: Uint8Array, call: CallContext): Promise<AnswerParts> {
     const { gate, reader, counts } = this.#options;
-    const request = TxnRequest.fromBinary(bytes);
+    const request = decodeTxn(bytes);
     const response = await gate.asCaller(call, (user) =>
       this.#turns.run(reader.txn(request, user, SHORT_RANGE_BYTES), call.signal),
     );
@@ -225,7 +222,7 @@ class KvService {
 
   #admitTxn(bytes: Uint8Array, call: CallContext): { writes: boolean; puts: boolean; serializable: boolean } {
     const { member, txnOpsMax } = this.#options;
-    const request = decodeMessage(TxnRequest, bytes, elementsMaxOf(TxnRequest, txnOpsMax));
+    const request = decodeMessage(TXN, bytes, elementsMaxOf(TXN, txnOpsMax));
     const serializable = isSerializable(request);
     member.admit(call, { isServedByLearner: serializable });
     checkTxn(request, txnOpsMax);
@@ -271,13 +268,10 @@ class KvService {
   }
 
   #partsOf(result: RangeResult | LongRange): AnswerParts {
-    if (!(result instanceof LongRange)) {
-      const answer = this.#encodeRange(result);
-      return { length: answer.length, parts: [answer] };
-    }
     const header = this.#options.header.field(result.revision, this.#options.term());
-    const parts = encodeLongRangeResponse(header, result, RANGE_PART_BYTES);
-    return { length: longRangeResponseBytes(header, result), parts: this.#turns.parts(parts) };
+    const { length, parts } = rangeResponseParts(header, result);
+    // Only the parts of a `LongRange` are still to be read.
+    return { length, parts: result instanceof LongRange ? this.#turns.parts(parts) : parts };
   }
 
   #encodeRange(result: RangeResult): Uint8Array {

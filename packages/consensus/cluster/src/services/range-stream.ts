@@ -1,7 +1,6 @@
 /** The parts of etcd's RangeStream that differ from Range. */
 import { etcdserverpb, EtcdError, GrpcCode } from "@lattice/etcd-proto";
-import { LongRange, type RangeResult } from "@lattice/mvcc";
-import { RANGE_PART_BYTES } from "../limits.ts";
+import { LongRange, PART_BYTES_MAX, type RangeResult } from "@lattice/mvcc";
 import { encodeRangeStreamResponse } from "../wire/range-response.ts";
 
 const { RangeRequest_SortOrder: Order, RangeRequest_SortTarget: Target } = etcdserverpb;
@@ -26,9 +25,9 @@ export function* rangeStreamMessages(
     yield encodeRangeStreamResponse(header, result);
     return;
   }
-  for (const keyValues of result.portions(RANGE_PART_BYTES))
-    yield encodeRangeStreamResponse(NO_HEADER, { keyValues, more: false, count: 0 });
-  yield encodeRangeStreamResponse(header, { keyValues: [], more: result.more, count: result.count });
+  for (const part of result.fields(PART_BYTES_MAX))
+    yield encodeRangeStreamResponse(NO_HEADER, { fields: [part], more: false, count: 0 });
+  yield encodeRangeStreamResponse(header, { fields: [], more: result.more, count: result.count });
 }
 
 function unsupported(what: string): EtcdError {

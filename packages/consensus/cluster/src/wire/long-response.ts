@@ -4,9 +4,16 @@
  */
 import { etcdserverpb } from "@lattice/etcd-proto";
 import { GrpcCode, GrpcError } from "@lattice/grpc-front";
-import { isLongResponse, varintBytes, writeVarint, type LongRange, type MaybeLong } from "@lattice/mvcc";
+import {
+  isLongResponse,
+  PART_BYTES_MAX,
+  varintBytes,
+  writeVarint,
+  type LongRange,
+  type MaybeLong,
+} from "@lattice/mvcc";
 import type { IMessageType } from "@protobuf-ts/runtime";
-import { RANGE_PART_BYTES, RESPONSE_BYTES_MAX } from "../limits.ts";
+import { RESPONSE_BYTES_MAX } from "../limits.ts";
 
 /** Encoded fields, or key-values that become fields with this tag. */
 type Piece = Uint8Array | { readonly tag: number; readonly keyValues: LongRange };
@@ -77,7 +84,7 @@ function* partsOf(pieces: readonly Piece[]): Generator<Uint8Array> {
     }
     yield Buffer.concat(short);
     short = [];
-    yield* piece.keyValues.fields(RANGE_PART_BYTES, piece.tag);
+    yield* piece.keyValues.fields(PART_BYTES_MAX, piece.tag);
   }
   if (short.some(({ length }) => length > 0)) yield Buffer.concat(short);
 }

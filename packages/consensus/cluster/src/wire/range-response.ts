@@ -1,8 +1,7 @@
 /** Encodes a `RangeResponse` from key-values that are already encoded. */
-import { varintBytes, writeVarint, type LongRange, type RangeResult } from "@lattice/mvcc";
+import { LongRange, PART_BYTES_MAX, varintBytes, writeVarint, type RangeResult } from "@lattice/mvcc";
 
 const RANGE_RESPONSE = 0x0a;
-const KVS = 0x12;
 const MORE = 0x18;
 const COUNT = 0x20;
 const NOTHING = new Uint8Array(0);
@@ -10,51 +9,38 @@ const NOTHING = new Uint8Array(0);
 const ONE = Uint8Array.of(COUNT, 1);
 
 /** `header` includes its tag and length. */
-export function encodeRangeResponse(header: Uint8Array, result: RangeResult): Uint8Array {
-  return joined(header, result.keyValues, endOf(result));
+export function encodeRangeResponse(header: Uint8Array, result: Omit<RangeResult, "revision">): Uint8Array {
+  return Buffer.concat([header, ...result.fields, endOf(result)]);
 }
 
 /** Wraps such a response in a `RangeStreamResponse`. */
 export function encodeRangeStreamResponse(
   header: Uint8Array,
-  part: Pick<RangeResult, "keyValues" | "more" | "count">,
+  part: Omit<RangeResult, "revision">,
 ): Uint8Array {
-  const response = joined(header, part.keyValues, endOf(part));
+  const response = encodeRangeResponse(header, part);
   const start = new Uint8Array(1 + varintBytes(response.length));
   start[0] = RANGE_RESPONSE;
   writeVarint(start, 1, response.length);
   return Buffer.concat([start, response]);
 }
 
-export function longRangeResponseBytes(header: Uint8Array, range: LongRange): number {
-  return header.length + range.fieldBytes + endOf(range).length;
-}
-
-/** Yields the same message in parts, each with about `partBytes` of key-values. */
-export function* encodeLongRangeResponse(
+/** Returns the same message in parts, without copying the key-values. */
+export function rangeResponseParts(
   header: Uint8Array,
-  range: LongRange,
-  partBytes: number,
-): Generator<Uint8Array> {
-  yield header;
-  yield* range.fields(partBytes);
-  yield endOf(range);
+  result: RangeResult | LongRange,
+): { readonly length: number; readonly parts: Iterable<Uint8Array> } {
+  const end = endOf(result);
+  const isLong = result instanceof LongRange;
+  const fieldBytes = isLong ? result.fieldBytes : result.fields.reduce((sum, { length }) => sum + length, 0);
+  const fields = isLong ? result.fields(PART_BYTES_MAX) : result.fields;
+  return { length: header.length + fieldBytes + end.length, parts: between(header, fields, end) };
 }
 
-function joined(start: Uint8Array, keyValues: readonly Uint8Array[], end: Uint8Array): Uint8Array {
-  let length = start.length + end.length;
-  for (const { length: bytes } of keyValues) length += 1 + varintBytes(bytes) + bytes;
-  const out = Buffer.allocUnsafe(length);
-  out.set(start);
-  let at = start.length;
-  for (const keyValue of keyValues) {
-    out[at] = KVS;
-    at = writeVarint(out, at + 1, keyValue.length);
-    out.set(keyValue, at);
-    at += keyValue.length;
-  }
-  out.set(end, at);
-  return out;
+function* between(start: Uint8Array, parts: Iterable<Uint8Array>, end: Uint8Array): Generator<Uint8Array> {
+  yield start;
+  yield* parts;
+  yield end;
 }
 
 /** The fields after the key-values. */

@@ -35,7 +35,9 @@ test("a transaction that waits for the leader is not kept in its decoded form", 
   };
   const methods = new Map(kvService(options as unknown as KvServiceOptions));
   const { handle } = methods.get("/etcdserverpb.KV/Txn") as { handle: UnaryHandler };
-  const bytes = TxnRequest.toBinary(TxnRequest.fromJson({ success: [{ request_range: { key: "aw==" } }] }));
+  // A nested transaction goes to the generated decoder, which can be watched.
+  const nested = { success: [{ request_range: { key: "aw==" } }] };
+  const bytes = TxnRequest.toBinary(TxnRequest.fromJson({ success: [{ request_txn: nested }] }));
   const decoded = watchDecoding();
   const answer = handle(bytes, {} as CallContext);
   await nextTurn();

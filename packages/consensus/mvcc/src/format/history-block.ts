@@ -57,10 +57,10 @@ export function endChange(out: Uint8Array, at: number, end: number): void {
   writeU32(out, at, end - at);
 }
 
-/** Returns undefined if the change has been removed. */
-export function findChange(block: Uint8Array, location: Location): number | undefined {
+/** Searches from the change at `start` on. Returns undefined if the change has been removed. */
+export function findChange(block: Uint8Array, location: Location, start = 0): number | undefined {
   const main = location.main - location.blockMain;
-  for (let at = 0; at < block.length; at = endOf(block, at)) {
+  for (let at = start; at < block.length; at = endOf(block, at)) {
     const found = readU32(block, at + 4);
     if (found < main) continue;
     if (found > main) return undefined;

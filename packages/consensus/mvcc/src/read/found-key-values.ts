@@ -1,25 +1,29 @@
-/**
- * The results of a range. Above a limit, it holds only their locations and total size.
- */
+/** The results of a range, copied into the form in which they are sent. Above a limit, it holds only their locations and size. */
+import { fieldBytesOf, FieldWriter } from "../format/key-value-fields.ts";
 import type { Location } from "../format/location.ts";
 import { LocationList } from "../format/location-list.ts";
-import { varintBytes } from "../format/varint.ts";
+import { PART_BYTES_MAX } from "../limits.ts";
 
 export class FoundKeyValues {
   readonly locations = new LocationList();
   readonly #heldBytesMax: number;
-  #held: Uint8Array[] | undefined = [];
+  #held: { readonly writer: FieldWriter; readonly full: Uint8Array[] } | undefined = {
+    writer: new FieldWriter(),
+    full: [],
+  };
   #length = 0;
   #bytes = 0;
-  #frameBytes = 0;
+  #fieldBytes = 0;
 
   constructor(heldBytesMax: number) {
     this.#heldBytesMax = heldBytesMax;
   }
 
-  /** Undefined above the limit. */
-  get held(): readonly Uint8Array[] | undefined {
-    return this.#held;
+  /** See `RangeResult.fields`. Undefined above the limit. */
+  get fields(): readonly Uint8Array[] | undefined {
+    if (this.#held === undefined) return undefined;
+    const { last } = this.#held.writer;
+    return last === undefined ? [] : [...this.#held.full, last];
   }
 
   get length(): number {
@@ -32,15 +36,18 @@ export class FoundKeyValues {
 
   /** Their size as fields of a message, with tags and lengths. */
   get fieldBytes(): number {
-    return this.#bytes + this.#frameBytes;
+    return this.#fieldBytes;
   }
 
+  /** The caller may overwrite `keyValue` afterwards. */
   add(location: Location, keyValue: Uint8Array): void {
     this.locations.push(location);
     this.#length += 1;
     this.#bytes += keyValue.length;
-    this.#frameBytes += 1 + varintBytes(keyValue.length);
     if (this.#bytes > this.#heldBytesMax) this.#held = undefined;
-    else this.#held?.push(keyValue);
+    // The parts double in size, so that a short range takes little memory.
+    const full = this.#held?.writer.add(keyValue, Math.min(this.#fieldBytes, PART_BYTES_MAX));
+    if (full !== undefined) this.#held?.full.push(full);
+    this.#fieldBytes += fieldBytesOf(keyValue);
   }
 }

@@ -10,10 +10,7 @@ import { KEPT_BYTES_MAX } from "../limits.ts";
 import type { Location } from "../format/location.ts";
 import type { LocationList } from "../format/location-list.ts";
 import type { Reading } from "./reading.ts";
-import { varintBytes, VarintReader, writeVarint } from "../format/varint.ts";
-
-/** The tag of `RangeResponse.kvs`. */
-const KVS = 0x12;
+import { FieldWriter } from "../format/key-value-fields.ts";
 
 export interface LongRangeOptions {
   /** Returns the current state. */
@@ -65,25 +62,15 @@ export class LongRange {
   }
 
   /**
-   * Yields the key-values as fields with this tag, in parts of about `bytes`, with writes possible in
+   * Yields the key-values as fields with this tag (default: that of a range), in parts of about `bytes`, with writes possible in
    * between. Throws `compacted` if a compaction removed more than can be kept. Call it only once.
    */
-  *fields(bytes: number, tag = KVS): Generator<Uint8Array> {
+  *fields(bytes: number, tag?: number): Generator<Uint8Array> {
     try {
       yield* this.#fields(bytes, tag);
     } finally {
       this.#isRead = true;
       this.#keptByLocation.clear();
-    }
-  }
-
-  /** Like `fields`, but yields the encoded key-values of each part. */
-  *portions(bytes: number): Generator<readonly Uint8Array[]> {
-    for (const part of this.fields(bytes)) {
-      const portion: Uint8Array[] = [];
-      for (const reader = new VarintReader(part, 1); reader.at < part.length; reader.at += 1)
-        portion.push(reader.take(reader.varint()));
-      yield portion;
     }
   }
 
@@ -97,41 +84,27 @@ export class LongRange {
     else this.#keptByLocation.set(nameOf(location), Uint8Array.from(keyValue));
   }
 
-  *#fields(bytes: number, tag: number): Generator<Uint8Array> {
-    let part: Uint8Array = EMPTY;
-    let at = 0;
+  *#fields(bytes: number, tag: number | undefined): Generator<Uint8Array> {
+    const writer = new FieldWriter(tag);
     let reading: Reading | undefined;
     for (const location of this.#options.locations) {
       reading ??= this.#options.open();
-      const keyValue = this.#read(reading, location);
-      const size = 1 + varintBytes(keyValue.length) + keyValue.length;
-      const full = at + size > part.length ? part.subarray(0, at) : undefined;
-      if (full !== undefined) {
-        part = newPart(Math.max(bytes, size));
-        at = 0;
-      }
-      part[at] = tag;
-      part.set(keyValue, writeVarint(part, at + 1, keyValue.length));
-      at += size;
-      if (full === undefined || full.length === 0) continue;
+      const full = writer.add(this.#read(reading, location), bytes);
+      if (full === undefined) continue;
       yield full;
       reading = undefined;
     }
-    if (at > 0) yield part.subarray(0, at);
+    const { last } = writer;
+    if (last !== undefined) yield last;
   }
 
   /** The result is valid until the next read. */
   #read(reading: Reading, location: Location): Uint8Array {
-    const keyValue = reading.history.peek(location)?.keyValue ?? this.#keptByLocation.get(nameOf(location));
+    const keyValue = reading.history.peekKeyValue(location) ?? this.#keptByLocation.get(nameOf(location));
     if (keyValue === undefined) throw EtcdError.of("compacted");
     if (!this.#options.keysOnly) return keyValue;
     return encodeKeyValue({ ...decodeKeyValue(keyValue), value: EMPTY });
   }
-}
-
-/** The memory is not cleared first. */
-function newPart(bytes: number): Uint8Array {
-  return new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer);
 }
 
 function nameOf({ main, sub }: Location): string {

@@ -11,6 +11,7 @@ import { compareBytes } from "@lattice/model";
 import { FoundKeyValues } from "./found-key-values.ts";
 import { keyRange, rangeAfter, type KeyRange } from "../key-range.ts";
 import { decodeKeyValue, encodeKeyValue, toMessage } from "../format/key-value.ts";
+import { fieldOf, keyValuesIn } from "../format/key-value-fields.ts";
 import { BYTES_PER_STEP, KEYS_IN_FIRST_STEP, KEYS_PER_STEP } from "../limits.ts";
 import { LongRange } from "./long-range.ts";
 import { withoutValue, type Reading, type Version } from "./reading.ts";
@@ -24,8 +25,8 @@ type RangeRequest = etcdserverpb.RangeRequest;
 export interface RangeResult {
   /** The current revision, not the one that was read. */
   readonly revision: number;
-  /** Encoded `mvccpb.KeyValue` messages. */
-  readonly keyValues: readonly Uint8Array[];
+  /** The encoded `kvs` of a `RangeResponse`, in parts. `keyValuesIn` takes them apart. */
+  readonly fields: readonly Uint8Array[];
   readonly more: boolean;
   readonly count: number;
 }
@@ -65,7 +66,7 @@ function revisionOf(reading: Reading, wanted: bigint): number | EtcdError {
 export function rangeResponse(result: RangeResult): etcdserverpb.RangeResponse {
   return {
     header: responseHeader(result.revision),
-    kvs: result.keyValues.map(messageOf),
+    kvs: keyValuesIn(result.fields).map(messageOf),
     more: result.more,
     count: BigInt(result.count),
   };
@@ -81,17 +82,18 @@ function rangeOfOne(reading: Reading, options: RangeReadOptions): RangeResult | 
   const row = reading.row(request.key);
   const version = row && reading.versionAt(request.key, row, revision);
   const isWanted = version !== undefined && !request.countOnly && isWithinBounds(version, request);
-  const keyValues = isWanted ? [keyValueFor(reading, version, request)] : [];
   const rest = { revision: reading.revision, more: false, count: version === undefined ? 0 : 1 };
-  if (!isWanted || keyValues[0]!.length <= heldBytesMax) return { ...rest, keyValues };
+  if (!isWanted) return { ...rest, fields: [] };
+  const keyValue = keyValueFor(reading, version, request);
+  if (keyValue.length <= heldBytesMax) return { ...rest, fields: [fieldOf(keyValue)] };
   const found = new FoundKeyValues(heldBytesMax);
-  found.add(version.location, keyValues[0]!);
+  found.add(version.location, keyValue);
   return longRange(found, rest, options);
 }
 
 function longRange(
   { locations, fieldBytes }: FoundKeyValues,
-  rest: Omit<RangeResult, "keyValues">,
+  rest: Omit<RangeResult, "fields">,
   { open, request, revision: readRevision }: RangeReadOptions,
 ): LongRange {
   const { keysOnly } = request;
@@ -207,11 +209,10 @@ class RangeRead {
     else this.#more = true;
   }
 
+  /** The result is valid until the next read. */
   #keyValueOf(version: Version): Uint8Array {
-    const onlyMeasures = this.#found.held === undefined && !this.#request.keysOnly;
-    const peeked = onlyMeasures
-      ? (version.keyValue ?? this.#reading.history.peek(version.location)?.keyValue)
-      : undefined;
+    const isRead = this.#request.keysOnly || version.keyValue !== undefined;
+    const peeked = isRead ? undefined : this.#reading.history.peekKeyValue(version.location);
     return peeked ?? keyValueFor(this.#reading, version, this.#request);
   }
 
@@ -230,9 +231,9 @@ class RangeRead {
   }
 
   #result(): RangeResult | LongRange {
-    const { held: keyValues } = this.#found;
+    const { fields } = this.#found;
     const rest = { revision: this.#currentRevision, more: this.#more, count: this.#count };
-    return keyValues === undefined ? longRange(this.#found, rest, this.#options) : { ...rest, keyValues };
+    return fields === undefined ? longRange(this.#found, rest, this.#options) : { ...rest, fields };
   }
 }
 

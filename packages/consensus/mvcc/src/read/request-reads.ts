@@ -21,7 +21,7 @@ export interface RequestReadsOptions {
 type Read = etcdserverpb.RangeResponse & MaybeLong;
 
 const ALL_OF_THEM = etcdserverpb.RangeRequest.create();
-const NOTHING = { keyValues: [], more: false, count: 0 };
+const NOTHING = { fields: [], more: false, count: 0 };
 
 export class RequestReads {
   readonly #options: RequestReadsOptions;
@@ -41,14 +41,14 @@ export class RequestReads {
     if (result instanceof EtcdError) return undefined;
     const { more, count } = result;
     const isLong = result instanceof LongRange;
-    const bytes = isLong ? result.fieldBytes : result.keyValues.reduce((sum, each) => sum + each.length, 0);
+    const bytes = isLong ? result.fieldBytes : result.fields.reduce((sum, each) => sum + each.length, 0);
     pace.spend(request.rangeEnd.length === 0 ? 1 : KEYS_IN_FIRST_STEP, bytes);
     if (!isLong) {
       this.#held -= bytes;
-      return rangeResponse({ keyValues: result.keyValues, more, count, revision });
+      return rangeResponse({ fields: result.fields, more, count, revision });
     }
     longRanges.add(result);
-    return { ...rangeResponse({ keyValues: [], more, count, revision }), long: result };
+    return { ...rangeResponse({ fields: [], more, count, revision }), long: result };
   }
 
   /** Reads the keys that a writer is about to change. */
