@@ -28,9 +28,13 @@ const V8_FLAGS = [
   "--no-allocation-site-pretenuring",
   // On a busy machine, a collection would wait for helper threads that are not running.
   "--no-parallel-scavenge",
-  // V8 would optimize the code that runs once per write only after tens of thousands of them.
-  "--invocation-count-for-maglev=200",
-  "--invocation-count-for-turbofan=800",
+  // A write runs hundreds of functions once each, which are several times slower until V8 has optimized them. With V8's own
+  // settings, that takes tens of thousands of writes.
+  "--invocation-count-for-maglev=20",
+  "--minimum-invocations-after-ic-update=10",
+  "--invocation-count-for-turbofan=2000",
+  // The first optimizer would compile the same functions again for each caller, while requests wait for the processor.
+  "--no-maglev-inlining",
 ];
 
 /** Does not return if the process re-executes itself. Existing glibc settings of the user take precedence. */
