@@ -63,6 +63,8 @@ const QUICK: Extent = {
 const WARM_UP_ROUNDS = 2;
 /** The rounds of the part `requests` are shorter. */
 const WARM_REQUEST_ROUNDS = 4;
+/** Each takes seconds, because it starts two clusters. */
+const COLD_ROUNDS = 3;
 
 export async function benchCluster(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({
@@ -157,7 +159,8 @@ async function reportRequests(
     await reportRows(pair, { rows, rounds, warmUpRounds: WARM_REQUEST_ROUNDS }, measureRequests);
   });
   if (!isChosen(firstPuts)) return;
-  await reportRows(names, { rows: [firstPuts], rounds, warmUpRounds: 0 }, (name, row) =>
+  console.log(`medians of ${COLD_ROUNDS} new clusters`);
+  await reportRows(names, { rows: [firstPuts], rounds: COLD_ROUNDS, warmUpRounds: 0 }, (name, row) =>
     withContestants([name], size, ([contestant]) => measureRequests(contestant!, row)),
   );
 }
