@@ -1,7 +1,7 @@
 /** `#on-disk` in Node: the exports that need files. */
 export { claimDirectory, directoryError, type ClaimedDirectory } from "./claim-directory.ts";
 export { refuseOthersDirectory } from "./directory-owner.ts";
-export { createLmdbStorage } from "./lmdb/background-merge.ts";
+export { createLmdbStorage, startMergeThread } from "./lmdb/background-merge.ts";
 export { LmdbLoader } from "./lmdb/lmdb-loader.ts";
 export { salvageLmdbStorage } from "./lmdb/damage/salvage.ts";
 export {

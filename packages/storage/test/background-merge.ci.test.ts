@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { bytesKey, utf8 } from "@lattice/model";
 import { system } from "@lattice/system";
 import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
-import { openLmdbStorage, type Storage } from "../src/index.ts";
+import { openLmdbStorage, startMergeThread, type Storage } from "../src/index.ts";
 import { IDLE_THREAD_MS } from "../src/limits.ts";
 import { Journal } from "../src/lmdb/journal/journal.ts";
 
@@ -84,6 +84,13 @@ it("the thread ends when it is idle, never during a merge, and the next merge st
   await Promise.all([exited, merge("c")]);
   expect(posted.mock.contexts.map((thread) => thread === first)).toEqual([true, true, true, false]);
   expectRows(storage, { a: "1", b: "1", c: "1" });
+
+  // A thread that is started ahead gets the next merge.
+  vi.advanceTimersByTime(IDLE_THREAD_MS);
+  startMergeThread();
+  const [ahead] = (await once(process, "worker")) as [Worker];
+  await merge("d");
+  expect(posted.mock.contexts.at(-1)).toBe(ahead);
 });
 
 describe.each(["journal", "lazy"] as const)(

@@ -71,6 +71,13 @@ export function createLmdbStorage(options: CreateOptions): Promise<void> {
   return ask(options, []);
 }
 
+/** For a caller that will soon wait for a merge. Starting the thread takes far longer than a small merge. */
+export function startMergeThread(): void {
+  if (worker !== undefined) return;
+  worker = start();
+  rest();
+}
+
 function ask(
   options: MergeOptions | CopyOptions | CreateOptions,
   transferred: readonly ArrayBuffer[],

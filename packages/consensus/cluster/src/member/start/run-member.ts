@@ -12,6 +12,7 @@ import {
   systemMonotonicClock,
   type RaftNodeEvents,
 } from "@lattice/raft-node";
+import { startMergeThread } from "@lattice/storage";
 import { JwtTokens } from "../../auth/jwt-tokens.ts";
 import { isInPlace } from "../../disk/lost-directory.ts";
 import { refuseLostLog } from "../../disk/lost-log.ts";
@@ -259,6 +260,8 @@ function createMember(
 
 /** Starts tasks that succeed once the cluster has a leader. */
 function startTasks(parts: MemberParts, { stores = {}, autoCompaction }: ClusterMemberOptions): void {
+  // The first comparison of states holds up all writes for a checkpoint. Its thread can load during the election.
+  if (parts.members.recorded.length > 1) startMergeThread();
   createStores({ ...parts, wanted: stores }).catch(ignoreDamage);
   if (autoCompaction !== undefined) void compactAutomatically(autoCompaction, parts);
 }
