@@ -7,7 +7,8 @@ import { LeanClient } from "./lean-client.ts";
 import { measureProcessors } from "./processor-time.ts";
 import { putMessage, VALUE_BYTES, type Row, type Speed } from "./workload.ts";
 
-const { Compare_CompareResult, Compare_CompareTarget, RangeRequest, TxnRequest, TxnResponse } = etcdserverpb;
+const { Compare_CompareResult, Compare_CompareTarget, PutRequest, RangeRequest, TxnRequest, TxnResponse } =
+  etcdserverpb;
 
 const VALUE = Buffer.alloc(VALUE_BYTES, "v");
 const LISTED_KEYS = 1_000;
@@ -94,8 +95,8 @@ function updater(client: LeanClient): Caller {
   const known = { oneofKind: "modRevision" as const, modRevision: 0n };
   const update = TxnRequest.create({
     compare: [{ key, target: Compare_CompareTarget.MOD, result: Compare_CompareResult.EQUAL }],
-    success: [{ request: { oneofKind: "requestPut", requestPut: { key, value: VALUE } } }],
-    failure: [{ request: { oneofKind: "requestRange", requestRange: { key } } }],
+    success: [{ request: { oneofKind: "requestPut", requestPut: PutRequest.create({ key, value: VALUE }) } }],
+    failure: [{ request: { oneofKind: "requestRange", requestRange: RangeRequest.create({ key }) } }],
   });
   update.compare[0]!.targetUnion = known;
   // Encoded messages can be joined, so the operations are encoded only once.
