@@ -10,7 +10,16 @@ const ONE = Uint8Array.of(COUNT, 1);
 
 /** `header` includes its tag and length. */
 export function encodeRangeResponse(header: Uint8Array, result: Omit<RangeResult, "revision">): Uint8Array {
-  return Buffer.concat([header, ...result.fields, endOf(result)]);
+  const end = endOf(result);
+  const out = Buffer.allocUnsafe(header.length + bytesOf(result.fields) + end.length);
+  out.set(header);
+  let at = header.length;
+  for (const part of result.fields) {
+    out.set(part, at);
+    at += part.length;
+  }
+  out.set(end, at);
+  return out;
 }
 
 /** Wraps such a response in a `RangeStreamResponse`. */
@@ -32,9 +41,13 @@ export function rangeResponseParts(
 ): { readonly length: number; readonly parts: Iterable<Uint8Array> } {
   const end = endOf(result);
   const isLong = result instanceof LongRange;
-  const fieldBytes = isLong ? result.fieldBytes : result.fields.reduce((sum, { length }) => sum + length, 0);
+  const fieldBytes = isLong ? result.fieldBytes : bytesOf(result.fields);
   const fields = isLong ? result.fields(PART_BYTES_MAX) : result.fields;
   return { length: header.length + fieldBytes + end.length, parts: between(header, fields, end) };
+}
+
+function bytesOf(parts: readonly Uint8Array[]): number {
+  return parts.reduce((sum, { length }) => sum + length, 0);
 }
 
 function* between(start: Uint8Array, parts: Iterable<Uint8Array>, end: Uint8Array): Generator<Uint8Array> {

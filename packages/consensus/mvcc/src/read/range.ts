@@ -82,13 +82,14 @@ function rangeOfOne(reading: Reading, options: RangeReadOptions): RangeResult | 
   const row = reading.row(request.key);
   const version = row && reading.versionAt(request.key, row, revision);
   const isWanted = version !== undefined && !request.countOnly && isWithinBounds(version, request);
-  const rest = { revision: reading.revision, more: false, count: version === undefined ? 0 : 1 };
-  if (!isWanted) return { ...rest, fields: [] };
+  const current = reading.revision;
+  if (!isWanted) return { revision: current, fields: [], more: false, count: version === undefined ? 0 : 1 };
   const keyValue = keyValueFor(reading, version, request);
-  if (keyValue.length <= heldBytesMax) return { ...rest, fields: [fieldOf(keyValue)] };
+  if (keyValue.length <= heldBytesMax)
+    return { revision: current, fields: [fieldOf(keyValue)], more: false, count: 1 };
   const found = new FoundKeyValues(heldBytesMax);
   found.add(version.location, keyValue);
-  return longRange(found, rest, options);
+  return longRange(found, { revision: current, more: false, count: 1 }, options);
 }
 
 function longRange(
