@@ -16,7 +16,7 @@ export const SUBJECTS: Readonly<Record<string, readonly Part[]>> = {
       sources: [
         "src/{agreed,ancestry,apply-op,fold,invite-proof,revocation,roles,standing,system-state}.ts",
         "src/settle-*.ts",
-        "src/{people,compat}/*.ts",
+        "src/{people,compat,cache}/*.ts",
       ],
       tests: ["test/**/!(contract|contract.ci).test.ts"],
     },
