@@ -36,7 +36,7 @@ import { benchRaftNode } from "./consensus/raft-node.ts";
 import { benchScale } from "./mesh/scale.ts";
 import { benchSearch } from "./mesh/search.ts";
 import { benchStores } from "./mesh/stores.ts";
-import { benchTurns } from "./mesh/turns.ts";
+import { benchTurns } from "./growth/turns.ts";
 import { benchText } from "./mesh/text.ts";
 
 const benches: Readonly<Record<string, () => Promise<void>>> = {
@@ -45,7 +45,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   sync: benchFirstSync,
   turns: benchTurns,
   files: benchFiles,
-  confirm: async () => await (await import("./confirm.ts")).benchConfirm(),
+  confirm: async () => await (await import("./growth/confirm.ts")).benchConfirm(),
   scale: benchScale,
   search: benchSearch,
   history: benchHistory,

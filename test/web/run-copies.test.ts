@@ -4,11 +4,10 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { buildSync } from "esbuild";
 import { afterEach, expect, it, vi } from "vitest";
-
-type Module = typeof import("../../packages/sdk/browser/src/storage/runs/run-copies.ts");
+import type * as source from "../../packages/sdk/browser/src/storage/runs/run-copies.ts";
 
 /** A minifier drops the variables that keep an object alive in the source. */
-async function minified(): Promise<Module> {
+async function minified(): Promise<typeof source> {
   const entry = join(import.meta.dirname, "../../packages/sdk/browser/src/storage/runs/run-copies.ts");
   const { outputFiles } = buildSync({
     entryPoints: [entry],
@@ -19,7 +18,7 @@ async function minified(): Promise<Module> {
     write: false,
   });
   const url = `data:text/javascript,${encodeURIComponent(outputFiles[0]!.text)}`;
-  return (await import(url)) as Module;
+  return (await import(url)) as typeof source;
 }
 
 afterEach(() => vi.unstubAllGlobals());

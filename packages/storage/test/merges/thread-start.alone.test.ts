@@ -2,9 +2,9 @@ import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { u64be } from "@lattice/model";
 import { expect, it, vi } from "vitest";
-import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
-import { openLmdbStorage } from "../src/index.ts";
-import { THREAD_START_FACTOR } from "../src/limits.ts";
+import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
+import { openLmdbStorage } from "../../src/index.ts";
+import { THREAD_START_FACTOR } from "../../src/limits.ts";
 
 const ROW = new Uint8Array(10_000);
 

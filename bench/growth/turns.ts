@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { openRuntime } from "@lattice/runtime";
 import { report } from "../report.ts";
 import { withScratch } from "../scratch.ts";
-import { writeInTurns } from "./authors.ts";
-import { STORE } from "./first-sync.ts";
-import { WatchedDaemon } from "./watched-daemon.ts";
+import { writeInTurns } from "../mesh/authors.ts";
+import { STORE } from "../mesh/first-sync.ts";
+import { WatchedDaemon } from "../mesh/watched-daemon.ts";
 
 const WRITE_COUNT = 30_000;
 

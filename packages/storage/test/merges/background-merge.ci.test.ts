@@ -6,10 +6,10 @@ import { Worker } from "node:worker_threads";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { bytesKey, utf8 } from "@lattice/model";
 import { system } from "@lattice/system";
-import { temporaryDirectory } from "../../../test/harness/temporary-directory.ts";
-import { openLmdbStorage, startMergeThread, type Storage } from "../src/index.ts";
-import { IDLE_THREAD_MS } from "../src/limits.ts";
-import { Journal } from "../src/lmdb/journal/journal.ts";
+import { temporaryDirectory } from "../../../../test/harness/temporary-directory.ts";
+import { openLmdbStorage, startMergeThread, type Storage } from "../../src/index.ts";
+import { IDLE_THREAD_MS } from "../../src/limits.ts";
+import { Journal } from "../../src/lmdb/journal/journal.ts";
 
 function open(directory: string, durability: "journal" | "lazy") {
   const storage = openOnly(directory, durability);

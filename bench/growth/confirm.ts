@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { defineApp, file, table, type Team } from "@lattice/app";
 import { folderDevice } from "@lattice/runtime";
 import * as v from "valibot";
-import { median, report, timed } from "./report.ts";
-import { withScratch } from "./scratch.ts";
-import { processMs } from "./tables/meters.ts";
+import { median, report, timed } from "../report.ts";
+import { withScratch } from "../scratch.ts";
+import { processMs } from "../tables/meters.ts";
 
 const FILE_COUNTS = (process.env["BENCH_FILE_COUNTS"] ?? "40,2000").split(",").map(Number);
 const FILE_BYTES = 2_000;
