@@ -11,8 +11,8 @@ export const OVERLAY_BYTES_MAX = 1 << 20;
 /** A storage that merges no more than this does not need the other thread. */
 export const IN_PLACE_BYTES_MAX = 768 << 10;
 /**
- * A process starts that thread only after it has merged this multiple of it. Starting costs about 100 ms and 15 MB, and
- * merging so much in place takes as long, in pieces of about 5 ms.
+ * For merges of up to that size, a process starts the thread only after it has merged this multiple of it. Starting costs
+ * about 100 ms and 15 MB, and merging so much in place takes as long, in pieces of about 5 ms.
  */
 export const THREAD_START_FACTOR = 20;
 /** The thread ends after this time without work. Starting it again then costs less than one percent of a processor. */

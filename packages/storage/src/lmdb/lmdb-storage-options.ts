@@ -30,7 +30,7 @@ export interface LmdbStorageOptions {
   readonly journalBytesMax?: number;
   /** Larger flushes are merged at once, because their data would otherwise be written twice. */
   readonly frameBytesMax?: number;
-  /** After merges of this total size, another thread does them, once the whole process has merged `THREAD_START_FACTOR` times as much. */
+  /** After merges of this total size, another thread does them. See also `THREAD_START_FACTOR`. */
   readonly inPlaceBytesMax?: number;
   /** The file is mapped with this much address space beyond its size. It can grow further. */
   readonly spareMapBytes?: number;

@@ -14,7 +14,7 @@ import type { OverlayTable } from "./overlay/overlay-table.ts";
 const PAGES_PER_ROW = 2;
 export const MERGE_BYTES_MIN = 128 << 10;
 
-/** By all storages of this process, in either thread. */
+/** What all storages of this process have merged in place. Infinite once one has needed the other thread. */
 let mergedBytes = 0;
 
 export interface MergerOptions {
@@ -76,7 +76,8 @@ export class Merger {
   get prefersBackground(): boolean {
     if (this.#fault !== undefined || this.bytesPending <= this.#inPlaceBytesLeft) return false;
     const { file, inPlaceBytesMax } = this.#options;
-    if (mergedBytes + this.bytesPending <= THREAD_START_FACTOR * inPlaceBytesMax) return false;
+    const isShort = this.bytesPending <= inPlaceBytesMax;
+    if (isShort && mergedBytes < THREAD_START_FACTOR * inPlaceBytesMax) return false;
     if (file.damage !== undefined || !file.isInPlace) return false;
     const bytes = this.#mergeBytesMax();
     return file.hasPlenty(bytes) && file.canGrowBy(bytes);
@@ -106,7 +107,7 @@ export class Merger {
   /** Like `tryMerge`, in the other thread. It covers what was written before the call, which stays frozen if it fails. */
   async tryMergeInBackground(journal: Journal | undefined): Promise<boolean> {
     this.#inPlaceBytesLeft = 0;
-    mergedBytes += this.bytesPending;
+    mergedBytes = Infinity;
     try {
       await this.#freezeAndMerge(journal);
     } catch (error) {

@@ -14,7 +14,7 @@ it("starts the thread only when the storages of the process have together merged
     tables: ["t"],
     durability: "journal",
     frameBytesMax: 0,
-    inPlaceBytesMax: ROW.length,
+    inPlaceBytesMax: ROW.length + 200,
   } as const;
   await using first = openLmdbStorage({ path: join(temporaryDirectory(), "a.db"), ...options });
   await using second = openLmdbStorage({ path: join(temporaryDirectory(), "b.db"), ...options });
@@ -23,8 +23,8 @@ it("starts the thread only when the storages of the process have together merged
     storage.transaction((table) => table("t").put(u64be(number), ROW));
     await storage.flush();
   };
-  for (let number = 1; number < THREAD_START_FACTOR; number++) await write(number);
+  for (let number = 1; number <= THREAD_START_FACTOR; number++) await write(number);
   expect(requests).toHaveBeenCalledTimes(0);
-  await write(THREAD_START_FACTOR);
+  for (const more of [1, 2]) await write(THREAD_START_FACTOR + more);
   expect(requests).toHaveBeenCalledTimes(1);
 });
