@@ -359,6 +359,15 @@ describe("checking", () => {
     expect(ben.blobNames()).toHaveLength(4);
   });
 
+  it("stops confirming a file that has lost a chunk in its middle, and fetches that again", async () => {
+    const { team, ann, ben, file } = await withFile();
+    await ben.read(file);
+    rmSync(join(ben.directory, nameOf(CONTENT.subarray(CHUNK_BYTES, 2 * CHUNK_BYTES))));
+    const wish = { shortfall: ({ length }: readonly unknown[]) => Math.max(0, 1 - length), timeoutMs: 1e9 };
+    expect((await team.during(ann.files.replicator.replicate([file], wish), POLL_MS / 20)).isDone).toBe(true);
+    expect(ben.blobNames()).toHaveLength(4);
+  });
+
   it("misses the whole folder, and tells that from files that were never here", async () => {
     const { team, ann, ben, file } = await withFile(SMALL);
     const cat = await team.add("cat");

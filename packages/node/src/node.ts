@@ -183,8 +183,10 @@ export class Node extends NodeCore {
     await catchUp(top, { ...this.#parts, signal }, "family");
   }
 
-  override syncFiles(top: Store, signal: AbortSignal): Promise<MissingFiles[]> {
-    return syncFiles(top, { ...this.#parts, signal });
+  override async syncFiles(top: Store, signal: AbortSignal): Promise<MissingFiles[]> {
+    // A member may have lost files since it has confirmed them.
+    await this.custody.refreshFiles(top);
+    return await syncFiles(top, { ...this.#parts, signal });
   }
 
   override firstSync(store: Store): Promise<void> | undefined {

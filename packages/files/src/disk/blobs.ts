@@ -132,13 +132,10 @@ export class Blobs {
       if (this.#sizes.has(name)) yield (await this.get(name)) !== undefined;
   }
 
-  /** Notices if a file has been taken off the disk. It looks at every chunk only if the list or the last one is gone. */
+  /** Notices if any part of a file has been taken off the disk. */
   async lookFor(file: FileRef): Promise<void> {
-    const isGone = async (name: string): Promise<boolean> =>
-      this.#sizes.has(name) && (await this.#storage.has?.(name)) === false;
-    const names = [...(await this.namesOf([file]))];
-    if (!(await isGone(names[0]!)) && !(await isGone(names.at(-1)!))) return;
-    for (const name of names) if (await isGone(name)) await this.get(name);
+    for (const name of await this.namesOf([file]))
+      if (this.#sizes.has(name) && (await this.#storage.has?.(name)) === false) await this.get(name);
   }
 
   /** Notices all blobs that have been taken off the disk. */

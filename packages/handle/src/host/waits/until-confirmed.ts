@@ -1,3 +1,4 @@
+import type { Store } from "@lattice/kernel";
 import { LatticeError, reason } from "@lattice/model";
 import { CONFIRM_ROUND_MS } from "../../limits.ts";
 import { openedStore } from "../find-store.ts";
@@ -25,15 +26,7 @@ async function confirm(host: Host, id: string, signal: AbortSignal): Promise<voi
     const store = openedStore(host, id);
     await Promise.all(node.familyOf(store).open.map(async (part) => part.store.state?.rebuilt()));
     await node.custody.renewReceipts(store, round);
-    const { unconfirmedCount, onlyHereFileCount, closed, parts: open } = await node.custody.report(store);
-    const uncounted = open.map(({ path, filesProblem }) => ({ path, problem: filesProblem }));
-    const failed = [...failedAmong(node, closed), ...uncounted].find(({ problem }) => problem !== "");
-    if (failed !== undefined)
-      throw new LatticeError(
-        "failed-precondition",
-        reason`"${failed.path}" cannot be confirmed: ${failed.problem}`,
-      );
-    if (unconfirmedCount + onlyHereFileCount === 0 && !open.some((part) => part.hasDoubtedFiles)) return;
+    if (await isConfirmed(host, store)) return;
     assertMember(node, store);
     const parts = await node.custody.wait(store, { ...round, scope: "family" });
     if (parts.every(({ short, store: { isOpen } }) => short === undefined && isOpen)) return;
@@ -44,4 +37,29 @@ async function confirm(host: Host, id: string, signal: AbortSignal): Promise<voi
         `no member that is online has room for the files in "${full.path}": free some space there`,
       );
   }
+}
+
+/** A connected member may have lost files since it has confirmed them, so it is asked before its word counts. */
+async function isConfirmed(host: Host, store: Store): Promise<boolean> {
+  const noted = await judge(host, store);
+  if (!noted.isConfirmed || !noted.hasFiles) return noted.isConfirmed;
+  await host.node.custody.refreshFiles(store);
+  // A closed store refers to no files.
+  return store.isOpen && (await judge(host, store)).isConfirmed;
+}
+
+/** Asks nobody. Throws if a store cannot be confirmed. */
+async function judge({ node }: Host, store: Store): Promise<{ isConfirmed: boolean; hasFiles: boolean }> {
+  const { unconfirmedCount, onlyHereFileCount, closed, parts: open } = await node.custody.report(store);
+  const uncounted = open.map(({ path, filesProblem }) => ({ path, problem: filesProblem }));
+  const failed = [...failedAmong(node, closed), ...uncounted].find(({ problem }) => problem !== "");
+  if (failed !== undefined)
+    throw new LatticeError(
+      "failed-precondition",
+      reason`"${failed.path}" cannot be confirmed: ${failed.problem}`,
+    );
+  return {
+    isConfirmed: unconfirmedCount + onlyHereFileCount === 0 && !open.some((part) => part.hasDoubtedFiles),
+    hasFiles: open.some(({ fileCount }) => fileCount > 0),
+  };
 }

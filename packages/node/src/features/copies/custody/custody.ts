@@ -197,11 +197,20 @@ export class Custody {
     const { catalog, holdings } = this.#options;
     const refreshing = familyOf(catalog, top).open.map(async ({ store }) => {
       await holdings.refresh(store);
-      // `report` says what is wrong with the files.
-      const files = await this.#filesOf(store).catch(() => undefined);
-      await files?.copies.surveyAll();
+      await this.#surveyFiles(store);
     });
     await Promise.all(refreshing);
+  }
+
+  /** Like `refresh`, for the files alone. */
+  async refreshFiles(top: Store): Promise<void> {
+    await Promise.all(familyOf(this.#options.catalog, top).open.map(({ store }) => this.#surveyFiles(store)));
+  }
+
+  async #surveyFiles(store: Store): Promise<void> {
+    // `report` says what is wrong with the files.
+    const files = await this.#filesOf(store).catch(() => undefined);
+    await files?.copies.surveyAll();
   }
 
   /** Call this before relying on `report`, because a member that has come back may have lost what it has confirmed. */
