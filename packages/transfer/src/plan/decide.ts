@@ -13,7 +13,7 @@
 import { isSameSet, isSameValue } from "../cells/json.ts";
 import type { ImportOptions } from "../options.ts";
 import { valueText } from "../quote.ts";
-import type { Json, Row } from "../row.ts";
+import type { Json, Row, Schema } from "../row.ts";
 import type { Change, Target } from "../targets/target.ts";
 import { mayBeConverted } from "./lines.ts";
 import type { CellConflict } from "./plan.ts";
@@ -25,6 +25,7 @@ export const STRAY_BASE =
 interface Rules extends ImportOptions {
   /** The columns that the file has gained since it has made the rows of its lines. */
   readonly gained: readonly string[];
+  readonly schema: Schema;
   readonly shape: Target["shape"];
 }
 
@@ -58,7 +59,7 @@ interface Difference {
 }
 
 export function decide(line: ReadLine, rules: Rules): Verdict {
-  const differences = differencesOf(line);
+  const differences = differencesOf(line, rules.schema);
   if (line.standing === "stray") return decideStray(line, differences, rules);
   if (line.standing === "marked" && !rules.overwrite)
     return line.row === undefined ? decideDeleted(line, rules) : decideEdits(line, differences, rules);
@@ -86,12 +87,13 @@ function decideEdits(line: ReadLine, differences: readonly Difference[], { prefe
   return { ...writing(line, edited), remarks: kept, conflicts: conflicts(line, "cell-changed", both) };
 }
 
-function decideDeleted(line: ReadLine, { preferFile }: Rules): Verdict {
+function decideDeleted(line: ReadLine, { preferFile, schema }: Rules): Verdict {
   const cells = Array.from(line.values, ([field, file]) => ({ field, file, table: undefined }));
   const edits = cells.filter(({ field, file }) => !wasShown(line, field, file));
   if (edits.length === 0) return { line: line.number, remarks: [{ kind: "row-gone" }] };
   // The row comes back whole, and not only with its edited cells.
-  if (preferFile) return { ...writing(line, differencesOf(line)), remarks: remarks("file-preferred", edits) };
+  if (preferFile)
+    return { ...writing(line, differencesOf(line, schema)), remarks: remarks("file-preferred", edits) };
   return { line: line.number, conflicts: conflicts(line, "row-deleted", edits) };
 }
 
@@ -125,11 +127,14 @@ function decideStray(line: ReadLine, differences: readonly Difference[], rules: 
   return { line: number, fault };
 }
 
-function differencesOf({ values, row, kinds }: ReadLine): Difference[] {
+function differencesOf({ values, row, kinds }: ReadLine, schema: Schema): Difference[] {
   const differences: Difference[] = [];
   for (const [field, file] of values) {
     const table = row?.fields.get(field);
-    const isSet = (row?.kinds?.get(field) ?? kinds?.get(field)) === "set";
+    const kind = row?.kinds?.get(field) ?? kinds?.get(field);
+    // A row without the field has no kind for it, so that of the column counts.
+    const isSet =
+      kind === undefined ? table === undefined && schema.get(field)?.includes("set") : kind === "set";
     if (!(isSet ? isSameSet(file, table) : isSameValue(file, table)))
       differences.push({ field, file, table });
   }

@@ -19,7 +19,7 @@ const NO_COUNTS: Counts = { added: 0, changed: 0, unchanged: 0, conflicting: 0, 
 export async function planImport(target: Target, bytes: Uint8Array, given: ImportOptions): Promise<Plan> {
   const file = await readFile(await openFile(target, bytes, given));
   const { options } = file;
-  const rules = { ...options, gained: file.gained, shape: target.shape };
+  const rules = { ...options, gained: file.gained, schema: file.schema, shape: target.shape };
   const verdicts = file.lines.map((line) => decide(line, rules));
   const own = [
     ...file.faults,

@@ -31,6 +31,11 @@ describe("a line with an id", () => {
     expect((await shop.plan(content, choices)).changes).toEqual([]);
   });
 
+  test("with an empty set does not change a row that lacks the set", async () => {
+    const shop = new MemoryTarget([TEA, { id: "b", tags: ["hot"] }]);
+    expect((await shop.plan('{"id":"a","tags":[]}')).changes).toEqual([]);
+  });
+
   test.each<[string, Choices, string]>([
     ["id,price\nb,2\na,5\n", {}, "line 3 would replace values, so nothing was imported: <overwrite>"],
     ['{"id":"a","price":5}', { preferFile: true }, "<overwrite>"],
