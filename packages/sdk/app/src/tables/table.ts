@@ -62,7 +62,7 @@ export interface Table<Own extends Fields = Fields> {
   readonly insert: (row: NewRow<Own>) => Promise<string> & { readonly id: string };
   /**
    * Adds many rows, much faster than `insert`, and resolves to their ids. It throws before it writes if any row fails
-   * the schema. The rows show in live queries once they are on disk, and undo does not take them back.
+   * the schema or repeats an id. The rows show in live queries once they are on disk, and undo does not take them back.
    *
    * It takes one write for up to 500 rows, or fewer if they are large. If one fails, the earlier ones stay, and
    * `details.count` of the error is the number of their rows. Inside a transaction, it is like `insert` for each row.
@@ -243,7 +243,19 @@ function* checkWholeRows(
   rows: readonly unknown[],
   options: WholeRowOptions,
 ): Iterable<CheckedRow> {
-  for (const [at, row] of rows.entries()) yield withRowNumber(at, () => checkWholeRow(schema, row, options));
+  const ids = new Set<string>();
+  const check = (row: unknown): CheckedRow => {
+    const checked = checkWholeRow(schema, row, options);
+    const { id } = checked.change;
+    if (ids.has(id))
+      throw new LatticeError(
+        "already-exists",
+        `the id ${JSON.stringify(id)} is given twice: give each row its own`,
+      );
+    ids.add(id);
+    return checked;
+  };
+  for (const [at, row] of rows.entries()) yield withRowNumber(at, () => check(row));
 }
 
 /** Checks the row of an insert or an upsert. */

@@ -40,22 +40,25 @@ it("writes sets and files, checks refs, and replaces deleted rows", async () => 
   expect(await issues.list()).toEqual([{ id: "a", title: "again", status: "todo", labels: [] }]);
 });
 
-it("writes nothing if any row fails the schema", async () => {
+it("writes nothing if any row fails the schema or repeats an id", async () => {
   const { issues } = await alone();
   const rows = many(600, (at) => ({ title: at === 599 ? "" : "a" }));
   const details = expect.objectContaining({ row: "600", field: "title" });
   expect(() => issues.insertMany(rows)).toThrow(expect.objectContaining({ details }));
+  const twice = many(600, (at) => ({ id: `${at % 599}`, title: "a" }));
+  expect(() => issues.insertMany(twice)).toThrow('row 600: the id "0" is given twice');
   expect(() => issues.insertMany({ title: "a" } as never)).toThrow("must be an array");
   expect([await issues.insertMany([]), await issues.count()]).toEqual([[], 0]);
 });
 
 it("stops at the first write that fails, counts the rows before it, and keeps later writes in order", async () => {
   const { issues } = await alone();
-  const failing = issues.insertMany(many(1001, (at) => ({ id: `${at === 700 ? 0 : at}`, title: "a" })));
+  await issues.insert({ id: "700", title: "taken" });
+  const failing = issues.insertMany(many(1001, (at) => ({ id: `${at}`, title: "a" })));
   const later = issues.update("499", { title: "b" });
   await expect(failing).rejects.toMatchObject({ code: "already-exists", details: { count: "500" } });
   await later;
-  expect([await issues.count(), (await issues.get("499"))?.title]).toEqual([500, "b"]);
+  expect([await issues.count(), (await issues.get("499"))?.title]).toEqual([501, "b"]);
 });
 
 it("counts as unsaved, so a read waits for all its writes", async () => {
