@@ -3,6 +3,8 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from "@lattice/model/internal/time-units";
 
 /** A team closes after this time without a session. */
 export const IDLE_MS = MINUTE_MS;
+/** A team that has lost part of a file closes after this time. It first answers who asks, or they would rely on earlier answers. */
+export const FILE_DAMAGE_GRACE_MS = 2_000;
 export const OPEN_TEAMS_MAX = 500;
 /** The root counts too. */
 export const STORES_PER_TEAM_MAX = 64;

@@ -6,11 +6,18 @@
  *  2. A team's record says that it is open before it takes anything in. So after a crash, no member is refused for an old record.
  */
 import { LatticeError } from "@lattice/model";
+import { pause } from "@lattice/model/internal/waiting";
 import type { Transport } from "@lattice/net";
 import { errorLog, Turns, type Logged } from "@lattice/node/internal/keeper";
 import type { Registry } from "./accounts/registry.ts";
 import { Capacity, type CapacityOptions } from "./capacity.ts";
-import { CHECKED_BYTES_PER_MS, CHECKED_FILES_BYTES_MAX, DISK_RESERVE_BYTES, IDLE_MS } from "./limits.ts";
+import {
+  CHECKED_BYTES_PER_MS,
+  CHECKED_FILES_BYTES_MAX,
+  DISK_RESERVE_BYTES,
+  FILE_DAMAGE_GRACE_MS,
+  IDLE_MS,
+} from "./limits.ts";
 import { Pacing } from "./pacing.ts";
 import type { TeamRecord } from "./team-record.ts";
 import { Team, type TeamOptions } from "./team/team.ts";
@@ -148,6 +155,7 @@ export class Teams {
         onIdle: () => void this.#closeSoon(id, { ifIdle: true }),
         onStanding: () => void this.saveSoon(id),
         onDamage: (text) => this.#closeForRepair(id, text),
+        onFileDamage: (text) => this.#closeForRepair(id, text, { afterMs: FILE_DAMAGE_GRACE_MS }),
         onLoss: (text) => this.#noteDamage(id, text),
       });
       this.#open.set(id, team);
@@ -233,10 +241,14 @@ export class Teams {
     this.#registry.put({ ...record, damagedMs: record.damagedMs ?? clock.now() });
   }
 
-  #closeForRepair(id: string, text: string): void {
+  #closeForRepair(id: string, text: string, { afterMs = 0 } = {}): void {
     if (!this.#checkedMs.delete(id)) return;
     this.#noteDamage(id, text);
-    void this.#closeSoon(id);
+    if (afterMs === 0) return void this.#closeSoon(id);
+    const team = this.#open.get(id);
+    void pause(this.#options.clock, afterMs, this.#ending.signal).then(async () => {
+      if (!this.#ending.signal.aborted && this.#open.get(id) === team) await this.#closeSoon(id);
+    });
   }
 
   /** Closes unused teams, and then those of an account that has over twice the stores of this one open. Returns whether that is enough. */

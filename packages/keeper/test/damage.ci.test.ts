@@ -277,6 +277,18 @@ it("the scrub finds damage in a team that nobody visits, and takes a file from t
   expect([keeper.figures().damageCount, readFileSync(chunk).equals(sound)]).toEqual([1, true]);
 });
 
+it("a keeper that finds a part of a file gone says so before it closes the team, so the wait goes on", async () => {
+  await using mesh = new Mesh({ hasKeeperDirectories: true });
+  const { ann, root } = await filled(mesh);
+  await putFile(ann, root, "file", CONTENT);
+  await kept(mesh, ann, root);
+  const chunk = filesIn(mesh.keeper().directory).find((path) => /files.[0-9a-f]{64}$/.test(path))!;
+  rmSync(chunk);
+  const shortfall = ({ length }: readonly unknown[]): number => Math.max(0, 2 - length);
+  const [top] = await ann.custody.wait(root, { shortfall, scope: "family", timeoutMs: DAY_MS });
+  expect([top!.short, existsSync(chunk)]).toEqual([undefined, true]);
+});
+
 it("a part of a file that the check cannot read is served again once it is readable", async () => {
   await using mesh = new Mesh({ hasKeeperDirectories: true });
   const { keeper, ann, root, token } = await filled(mesh);

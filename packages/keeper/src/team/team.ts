@@ -63,6 +63,8 @@ export interface TeamOptions {
   readonly onStanding: () => void;
   /** The team must close, and be repaired. */
   readonly onDamage: (text: string) => void;
+  /** The same, for a part of a file. The team can still answer meanwhile. */
+  readonly onFileDamage: (text: string) => void;
   /** A repair has found more damage. */
   readonly onLoss: (text: string) => void;
   /** What the disk has above its reserve. */
@@ -308,7 +310,7 @@ export class Team {
           this.#deposits = new Deposits(parts, {
             storage: inventory,
             quota: this.#quota,
-            onDamage,
+            onDamage: this.#options.onFileDamage,
             onUnfit: (bytes) =>
               log?.("info", "a file does not fit", { account: this.#record.grant.account, bytes }),
             isRecentlyDamaged: () => (this.#record.damagedMs ?? this.#record.healedMs) !== undefined,
