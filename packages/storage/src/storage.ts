@@ -4,7 +4,7 @@
  * Everything is synchronous except durability. A transaction is atomic and immediately visible to later
  * reads. It is *durable* once a `flush()` that was called after it has resolved. A crash can lose
  * transactions that are not durable, but only the latest ones: if a transaction survives, so do all earlier
- * ones.
+ * ones. A storage on disk also keeps or loses each flush whole.
  *
  * Keys have 1 to `KEY_BYTES_MAX` bytes and sort by their unsigned bytes. Values have up to `VALUE_BYTES_MAX`
  * bytes. No other storage may have the same files open.

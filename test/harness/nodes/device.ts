@@ -92,8 +92,8 @@ export class Device {
     await this.machine.stop();
   }
 
-  losePower(): void {
-    this.machine.crash({ machine: true });
+  losePower({ keepsFlushesWhole = false } = {}): void {
+    this.machine.crash({ machine: true, keepsFlushesWhole });
     this.blobs.losePower();
   }
 

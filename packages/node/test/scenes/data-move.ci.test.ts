@@ -188,7 +188,7 @@ describe("keys in a root", () => {
       const root = inRoot(ann);
       await root.put({ key: utf8("k"), value: utf8(`${turn}`) });
       await mesh.pass(turn);
-      ann.losePower();
+      ann.losePower({ keepsFlushesWhole: true });
       await ann.start();
       expect(await keysAt(ann)).toEqual({ k: `${turn}` });
     }

@@ -176,12 +176,12 @@ export class Machine {
     if (this.#running === running) this.#end({ machine: false });
   }
 
-  crash(how: { machine: boolean }): void {
+  crash(how: Parameters<SimDisk["crash"]>[0]): void {
     if (this.#running === undefined) return;
     this.#end(how);
   }
 
-  #end(how: { machine: boolean }): void {
+  #end(how: Parameters<SimDisk["crash"]>[0]): void {
     this.#running?.clock.stop();
     this.#running = undefined;
     this.#options.network.lose(this.name, how);

@@ -101,15 +101,16 @@ export class SimDisk {
 
   /**
    * Ends all processes on the machine. Each file keeps its durable transactions, and perhaps some later ones.
-   * `machine`: the power failed.
+   * `machine`: the power failed. `keepsFlushesWhole`: as on a real disk, it keeps all of those later ones or none.
    */
-  crash({ machine }: { machine: boolean }): void {
+  crash({ machine, keepsFlushesWhole = false }: { machine: boolean; keepsFlushesWhole?: boolean }): void {
     const { random } = this.#options;
     if (machine) this.#bootCount += 1;
     for (const [name, file] of this.#files) {
       if (file.storage.isClosed) continue;
       const pending = file.storage.pendingCount;
-      const left = file.storage.crash({ keeps: random.chance(0.5) ? 0 : random.below(pending + 1) });
+      const drawn = random.chance(0.5) ? 0 : random.below(pending + 1);
+      const left = file.storage.crash({ keeps: keepsFlushesWhole && drawn > 0 ? pending : drawn });
       if (machine && STATE.test(name) && random.chance(0.5)) this.#garble(left, file.tables);
       this.#files.set(name, { storage: closed(left), tables: file.tables });
     }
