@@ -18,6 +18,7 @@ export class CrashNode {
   readonly directory: string;
   readonly forksTold: string[] = [];
   readonly #world: World;
+  readonly #allowedErrors: string[] = [];
   readonly #process: Daemon;
   #client: LatticeClient | undefined;
   #ending: Promise<void> | undefined;
@@ -101,9 +102,15 @@ export class CrashNode {
     await this.#process.kill();
     await this.#client?.close();
     this.#client = undefined;
-    const errors = await this.#process.errors;
-    if (errors !== "")
-      throw new CrashFault(`${this.name} printed errors before it was killed`, errors.split("\n"));
+    const errors = (await this.#process.errors)
+      .split("\n")
+      .filter((line) => line !== "" && !this.#allowedErrors.some((text) => line.includes(text)));
+    if (errors.length > 0) throw new CrashFault(`${this.name} printed errors before it was killed`, errors);
+  }
+
+  /** A line of the node's log with this text is no fault. */
+  allowError(text: string): void {
+    this.#allowedErrors.push(text);
   }
 
   async #watchEvents(client: LatticeClient): Promise<void> {

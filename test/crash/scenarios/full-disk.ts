@@ -24,6 +24,7 @@ export const fullDisk: Scenario = { name: "full-disk", run };
 async function run(world: World): Promise<void> {
   const ballast = new Ballast(world);
   const node = world.node("node");
+  node.allowError('"message":"disk-full"');
   await node.start();
   const store = await createRoot(node);
   const values = await KeyValues.of(node, store);
