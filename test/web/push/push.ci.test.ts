@@ -160,9 +160,24 @@ describeInBrowser("push", () => {
   });
 
   it("stays on if it is enabled while it is being disabled", async () => {
-    const isOff = `team.push.status.getSnapshot().value.state === "off"`;
-    const off = `new Promise((resolve) => team.push.status.subscribe(() => ${isOff} && resolve()))`;
-    await run(page, `await Promise.all([team.push.disable(), ${off}.then(() => ${ENABLE})])`);
+    // Both calls wait for this lock, as they do while the browser is slow to list its notifications.
+    const lock = JSON.stringify("lattice:push-owners");
+    const untilWaiting = (count: number): Promise<void> =>
+      until(() =>
+        run<boolean>(
+          page,
+          `return (await navigator.locks.query()).pending.filter(({ name }) => name === ${lock}).length >= ${count}`,
+        ),
+      );
+    await run(
+      page,
+      `await new Promise((held) => navigator.locks.request(${lock}, () => new Promise((end) => held(void (window.release = end)))))`,
+    );
+    await run(page, "window.disabling = team.push.disable()");
+    await untilWaiting(1);
+    await run(page, `window.enabling = ${ENABLE}`);
+    await untilWaiting(2);
+    await run(page, "release(); await Promise.all([disabling, enabling])");
     await choir.notify(["Ben"], { title: "Again" });
     await untilShown([{ body: "Again" }]);
   });
