@@ -162,7 +162,7 @@ describeInBrowser("push", () => {
   it("stays on if it is enabled while it is being disabled", async () => {
     // Both calls wait for this lock, as they do while the browser is slow to list its notifications.
     const lock = JSON.stringify("lattice:push-owners");
-    const untilWaiting = (count: number): Promise<void> =>
+    const untilWaiting = (count: number): Promise<true> =>
       until(() =>
         run<boolean>(
           page,
