@@ -1,4 +1,4 @@
-/** Follows the first part of docs/build/store-types.md, with the packed `@lattice/app`. Needs a build. */
+/** Follows "Use it in an app" of docs/build/store-types.md, with the packed `@lattice/app`. Needs a build. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { packOne } from "../../scripts/package/packages.ts";
+import { tutorialFilesInApp } from "../../scripts/package/tutorial.ts";
 import { packageFolder } from "../../scripts/workspace.ts";
 import { freePort, newNode } from "../harness/daemons/index.ts";
 import { until } from "../harness/until.ts";
@@ -19,7 +20,6 @@ import { Site } from "../web/site.ts";
 const root = join(import.meta.dirname, "../..");
 const cwd = mkdtempSync(join(tmpdir(), "lattice-json-type-"));
 const place = { cwd, env: { ...process.env, NODE_ENV: undefined, NODE_OPTIONS: "" } };
-const tutorial = readFileSync(join(root, "docs/build/store-types.md"), "utf8");
 const VITE = "node_modules/vite/bin/vite.js";
 
 /** Other packages are linked, from the folders of this repository that have them. */
@@ -71,9 +71,8 @@ function pathOf(file: string): string {
 }
 
 beforeAll(async () => {
-  for (const [, file, text] of tutorial.matchAll(/^```ts\n\/\/ (\S+)\n([^]*?)^```$/gm))
-    writeFileSync(pathOf(file!), text!);
-  for (const [file, text] of Object.entries(FILES)) writeFileSync(pathOf(file), text);
+  for (const [file, text] of Object.entries({ ...tutorialFilesInApp(), ...FILES }))
+    writeFileSync(pathOf(file), text);
   for (const name of ["app", "counter"]) {
     const into = dirname(pathOf(`node_modules/@lattice/${name}/package.json`));
     await outputOf(["tar", "xf", await packOne(name, cwd), "--strip-components=1"], { cwd: into });
@@ -105,10 +104,9 @@ it("runs in memory and in a folder", async () => {
 it("runs in the command", async () => {
   const node = newNode();
   await node.start("--types", pathOf("src/types.ts"));
-  const lines = /```text\n([^]*?)\n```/.exec(tutorial)![1]!.split("\n");
-  let answer = "";
-  for (const line of lines.slice(0, -1)) answer = await node.answer(...line.split(" ").slice(1));
-  expect(answer).toBe(lines.at(-1));
+  await node.answer("store", "create", "score", "--root", "--type", "example:score");
+  for (const field of ["add=5", "add=-2"]) await node.answer("submit", field);
+  expect(await node.answer("read")).toBe("3");
 });
 
 it("builds the engine once for the worker, and once for browsers without one", () => {

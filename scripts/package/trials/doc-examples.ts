@@ -5,26 +5,23 @@ import { root } from "../../run.ts";
 import { readContexts } from "../examples/contexts.ts";
 import { exampleErrors } from "../examples/example-errors.ts";
 import { exampleModules, folderOf, type ExampleModule } from "../examples/example-modules.ts";
-import { examplesInDocument, findExamples } from "../examples/find-examples.ts";
+import { findExamples } from "../examples/find-examples.ts";
 import { installCommandOf } from "../first-steps.ts";
 import { LIBRARIES } from "../library.ts";
 import { readManifest } from "../pack.ts";
-import { tutorialFiles } from "../tutorial.ts";
+import { tutorialFiles, tutorialFilesInApp } from "../tutorial.ts";
 import { CROSSINGS_PROGRAM } from "./crossings.ts";
 import { inFolder, type Use } from "./uses.ts";
 
-const STORE_TYPES = "docs/build/store-types.md";
+const COUNTER = `${folderOf("docs/build/store-types.md")}/counter`;
 const HTTP = "docs/build/http.md";
 const EXAMPLES = "my-app/examples";
 /** The error in this file shows that tsc has checked the types. */
 const WRONG = "wrong.js";
 
-/** The first part of the tutorial for store types. `TUTORIAL` is the second. */
+/** The JSON type of the tutorial for store types, in an app. `SCORE_TUTORIAL` has it in a package of its own. */
 export const JSON_TYPE_TUTORIAL: Use = {
-  files: () => {
-    const files = examplesInDocument(STORE_TYPES).filter(({ code }) => code.startsWith("// "));
-    return Object.fromEntries(files.map(({ fileName, code }) => [`my-app/${fileName}`, withHistory(code)]));
-  },
+  files: () => inFolder("my-app", tutorialFilesInApp()),
   command: inShell("my-app", [
     installCommandOf("store-types.md").replace("CHECKOUT", "../lattice"),
     // The testkit records a history only outside CI.
@@ -56,7 +53,7 @@ export const EXAMPLE_TYPES: Use = {
   files: (folder) =>
     inFolder(EXAMPLES, {
       ...Object.fromEntries(allModules().map(({ path, text }) => [path, text])),
-      ...inFolder(folderOf(STORE_TYPES), protoFilesOfTutorial()),
+      ...inFolder(COUNTER, protoFilesOfTutorial()),
       [`${folderOf(HTTP)}/buf.gen.yaml`]: bufConfiguration(),
       "entries.ts": importsOfAllEntries(folder),
       "crossings.ts": CROSSINGS_PROGRAM,
@@ -68,7 +65,7 @@ export const EXAMPLE_TYPES: Use = {
       }),
     }),
   command: inShell(EXAMPLES, [
-    `../node_modules/.bin/lattice-generate ${folderOf(STORE_TYPES)}`,
+    `../node_modules/.bin/lattice-generate ${COUNTER}`,
     `(cd ${folderOf(HTTP)} && cp -R "$CHECKOUT/proto" . && ${bufCommand()})`,
     // tsc also fails for errors in the declarations of others, so `inspect` decides.
     "{ ../node_modules/.bin/tsc --pretty false || true; }",
@@ -82,11 +79,6 @@ export const EXAMPLE_TYPES: Use = {
   },
 };
 
-/** Follows the step "Keep old results". Only this trial runs it with the version of fast-check that the docs install. */
-function withHistory(code: string): string {
-  return code.replace("describeStore(score, {", 'describeStore(score, { history: "score.history.json",');
-}
-
 function tarballsBeyondStarter(): string[] {
   const starter = readFileSync(join(root, "apps/create/template/package.json"), "utf8");
   const missing = LIBRARIES.filter(({ folder }) => !starter.includes(`"@lattice/${folder}"`));
@@ -98,7 +90,9 @@ function allModules(): ExampleModule[] {
 }
 
 function protoFilesOfTutorial(): Record<string, string> {
-  return Object.fromEntries(Object.entries(tutorialFiles()).filter(([file]) => file.endsWith(".proto")));
+  return Object.fromEntries(
+    Object.entries(tutorialFiles("counter")).filter(([file]) => file.endsWith(".proto")),
+  );
 }
 
 /** Its first line has the command that uses it. */

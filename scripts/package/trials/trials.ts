@@ -26,6 +26,7 @@ import {
   OLDER_VITE,
   runNode,
   RUNTIME,
+  SCORE_TUTORIAL,
   STACK_TRACES,
   STARTER,
   STREAM_README,
@@ -159,13 +160,13 @@ function starterAndDocs(): Trial {
 function commandAndTutorial(npm: number): Trial {
   return {
     name: `the command and a store type with npm ${npm}`,
-    packages: ["cli", "store", "testkit"],
+    packages: ["cli", "kernel", "store", "testkit"],
     npm,
     install: [
       "cd lattice",
       ...new Set(["machines.md", "etcd.md"].flatMap((page) => commandsOfStep(page, 1))),
     ],
-    uses: [GLOBAL, TUTORIAL],
+    uses: [GLOBAL, ...SCORE_TUTORIAL, TUTORIAL],
   };
 }
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { root } from "../../run.ts";
 import { commandsOfStep, editedApp } from "../first-steps.ts";
-import { tutorialFiles } from "../tutorial.ts";
+import { secondIndex, tutorialFiles } from "../tutorial.ts";
 
 export interface Use {
   readonly files?: (folder: string) => Readonly<Record<string, string>>;
@@ -95,8 +95,28 @@ export const STACK_TRACES: Use = {
   expected: /^(.*new LatticeError\(.*\n){2}$/,
 };
 
+export const SCORE_TUTORIAL: readonly Use[] = [
+  {
+    files: () => inFolder("score", tutorialFiles("score")),
+    // The testkit records a history only outside CI.
+    command: [
+      "sh",
+      "-c",
+      "cd score && npm install && CI= BUILD_NUMBER= TF_BUILD= npm test && node src/main.ts && npm run build && npm start -- --data ann",
+    ],
+    input: "store create score --root --type example:score\nsubmit add=50\nread\n",
+    expected: /^3$[^]*^50$/m,
+  },
+  {
+    files: () => ({ "score/src/index.ts": secondIndex() }),
+    command: ["sh", "-c", "cd score && npm run build && npm start -- --data ann"],
+    input: "store upgrade\nsubmit add=1\nread\n",
+    expected: /^51$/m,
+  },
+];
+
 export const TUTORIAL: Use = {
-  files: () => inFolder("counter", tutorialFiles()),
+  files: () => inFolder("counter", tutorialFiles("counter")),
   command: [
     "sh",
     "-c",

@@ -15,24 +15,38 @@ export interface Contribution {
   readonly edit?: (text: string) => string;
 }
 
-/** Writes, generates and builds the package outside the repository. */
-export function makeContribution({ directory, edit = (text) => text }: Contribution): void {
-  for (const [file, text] of Object.entries(tutorialFiles())) {
+/** Writes, generates and builds the counter outside the repository. */
+export function makeContribution(contribution: Contribution): void {
+  const { directory } = contribution;
+  writePackage("counter", contribution);
+  runIn(directory, process.execPath, join(root, "packages/proof/testkit/dist/generate/main.js"));
+  runScript(directory, "build");
+}
+
+export function writePackage(
+  folder: "score" | "counter",
+  { directory, edit = (text) => text }: Contribution,
+): void {
+  for (const [file, text] of Object.entries(tutorialFiles(folder))) {
     mkdirSync(dirname(join(directory, file)), { recursive: true });
     writeFileSync(join(directory, file), edit(text));
   }
   installInto(directory);
-  run(directory, process.execPath, join(root, "packages/proof/testkit/dist/generate/main.js"));
-  const { scripts } = JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as {
-    scripts: { build: string };
-  };
-  run(directory, "sh", "-c", scripts.build);
 }
 
-function run(directory: string, command: string, ...args: readonly string[]): void {
+export function runScript(directory: string, name: "build" | "test"): void {
+  const { scripts } = JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as {
+    scripts: Record<typeof name, string>;
+  };
+  runIn(directory, "sh", "-c", scripts[name]);
+}
+
+export function runIn(directory: string, command: string, ...args: readonly string[]): string {
   const bin = join(root, "node_modules/.bin");
-  const env = { ...process.env, PATH: `${bin}${delimiter}${process.env["PATH"]}` };
-  execFileSync(command, args, { cwd: directory, env, stdio: "pipe" });
+  // The testkit records a history only outside CI.
+  const outsideCi = { CI: "", BUILD_NUMBER: "", TF_BUILD: "" };
+  const env = { ...process.env, ...outsideCi, PATH: `${bin}${delimiter}${process.env["PATH"]}` };
+  return execFileSync(command, args, { cwd: directory, env, stdio: "pipe", encoding: "utf8" });
 }
 
 /** Links what `pnpm install` would install, without network access. */
@@ -40,9 +54,11 @@ function installInto(directory: string): void {
   const modules = join(directory, "node_modules");
   for (const name of ["@protobuf-ts/runtime", "@protobuf-ts/runtime-rpc"])
     link(join(root, "packages/store/node_modules", name), join(modules, name));
-  for (const name of ["store", "testkit"])
+  for (const name of ["store", "testkit", "kernel"])
     link(join(root, packageFolder(name)), join(modules, "@lattice", name));
-  link(join(root, "node_modules/esbuild"), join(modules, "esbuild"));
+  for (const name of ["esbuild", "vitest", "fast-check"])
+    link(join(root, "node_modules", name), join(modules, name));
+  link(join(root, packageFolder("app"), "node_modules/zod"), join(modules, "zod"));
 }
 
 function link(target: string, path: string): void {

@@ -51,7 +51,7 @@ async function storesOf(node: Daemon): Promise<readonly Store[]> {
 describe("a contributed store type", () => {
   it("reads its rows in pages with range", async () => {
     const page = readFileSync(join(import.meta.dirname, "../../../docs/build/store-types.md"), "utf8");
-    const [, addition] = /^### 6\. Read many rows$[^]*?^```ts\n([^]*?)^```$/m.exec(page)!;
+    const [, addition] = /^### Read many rows$[^]*?^```ts\n([^]*?)^```$/m.exec(page)!;
     const file = join(counter, "src/extended.ts");
     writeFileSync(file, readFileSync(join(counter, "src/counter.ts"), "utf8") + addition!);
     const { playersAfter } = await import(file);
