@@ -57,7 +57,9 @@ export const EVERY_IMPORT: Use = {
 export const KERNEL_README: Use = {
   files: (folder) => {
     const readme = readFileSync(join(folder, "node_modules/@lattice/kernel/README.md"), "utf8");
-    return { "main.ts": /```ts\n([^]*?)```/.exec(readme)![1]! };
+    // The later examples need further packages.
+    const [open, copy] = Array.from(readme.matchAll(/```ts\n([^]*?)```/g), ([, code]) => code!);
+    return { "main.ts": open! + copy! };
   },
   command: ["node", "main.ts"],
   expected: /^hi = from the phone$/m,
