@@ -1,4 +1,4 @@
-/** The three paths of the README. Other tests run their steps. */
+/** The paths of the README. Other tests run their steps. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 
@@ -8,6 +8,19 @@ const { version } = JSON.parse(read("package.json")) as { version: string };
 
 it("the README has at most 760 words", () => {
   expect(wordCount(read("README.md"))).toBeLessThanOrEqual(760);
+});
+
+it.each(["README.md", "packages/kernel/README.md", "packages/runtime/README.md"])(
+  "%s names today's tarballs",
+  (page) => {
+    expect(new Set(read(page).match(/(?<=-)[\d.]+(?=\.tgz)/g))).toEqual(new Set([version]));
+  },
+);
+
+it("the first path needs only three of the seven nouns", () => {
+  const text = read("docs/start/machines.md").replaceAll(/\]\([^)]*\)/g, "");
+  const nouns = text.toLowerCase().match(/\b(store|team|member|device|node|account|keeper)(?=s?\b)/g);
+  expect(new Set(nouns)).toEqual(new Set(["node", "team", "account"]));
 });
 
 describe.each([

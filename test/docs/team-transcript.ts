@@ -12,17 +12,20 @@ const SESSION = { language: "shell-session", prompt: /^(\w+)\$ +(.*)$/ };
 
 /** Follows docs/start/machines.md. */
 export async function expectMachinesSteps(newNode: () => Daemon): Promise<void> {
-  const nodes = Object.fromEntries(["laptop", "desktop", "ben"].map((name) => [name, newNode()]));
+  const nodes = Object.fromEntries(["laptop", "desktop", "server"].map((name) => [name, newNode()]));
   const blocks = blocksOf("docs/start/machines.md");
   expect(blocks).not.toEqual([]);
-  // Without a terminal, flags answer the questions.
-  const answered = (command: string): string =>
+  // Without a terminal, flags answer the questions. Only the laptop has a phrase to show.
+  const answered = ({ prompt, command }: Step): string =>
     command
-      .replace(/account link$/, "$& --save-phrase phrase.txt --no-wait")
+      .replace(
+        /account link$/,
+        prompt === "laptop" ? "$& --save-phrase phrase.txt --no-wait" : "$& --no-wait",
+      )
       .replace(/account join .*/, "$& --yes");
   const meanings = { "phrase.txt": join(temporaryDirectory(), "phrase.txt") };
   for (const block of blocks) {
-    const steps = block.steps.map((step) => ({ ...step, command: answered(step.command) }));
+    const steps = block.steps.map((step) => ({ ...step, command: answered(step) }));
     await runBlock({ ...block, steps }, nodes, meanings);
   }
 }
