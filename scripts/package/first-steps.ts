@@ -17,8 +17,8 @@ export function commandsOfStep(page: string, step: number): string[] {
 
 /** Returns the command in a row of the table of other ways to install. */
 export function commandTo(purpose: string): string {
-  const [, command] = new RegExp(`^\\| ${purpose} \\| \`(.+)\``, "m").exec(read("machines.md")) ?? [];
-  if (command === undefined) throw new Error(`machines.md has no command to ${purpose}`);
+  const [, command] = new RegExp(`^\\| ${purpose} \\| \`(.+)\``, "m").exec(read("../run/systems.md")) ?? [];
+  if (command === undefined) throw new Error(`systems.md has no command to ${purpose}`);
   return command;
 }
 

@@ -4,7 +4,7 @@ import { until } from "../harness/until.ts";
 import { test } from "./internet.ts";
 import { twoHomes } from "./two-homes.ts";
 
-const guide = readFileSync(new URL("../../docs/start/machines.md", import.meta.url), "utf8");
+const guide = readFileSync(new URL("../../docs/run/network.md", import.meta.url), "utf8");
 
 test("two laptops at two homes work as the guide shows", async ({ internet }) => {
   const members = await twoHomes(internet, { serverFlags: ["--listen", "0.0.0.0:4001"] });
