@@ -31,21 +31,25 @@ function scene(name: string) {
   };
 }
 
-it("create-a-team: Ben joins while Ann is offline", async () => {
-  const { mesh, page, on } = scene("create-a-team");
+it("teams: Ben joins while Ann is offline", async () => {
+  const { mesh, page, on } = scene("teams");
   const onProgress = vi.fn<(value: unknown) => void>();
   await page.run("app.create", { app: await on("ann") });
+  await page.run("team.invite");
   mesh.cut(await mesh.node("ann"));
   await page.run("app.join", { app: await on("ben"), onProgress });
   expect(onProgress.mock.lastCall).toMatchObject([{ stage: "done" }]);
 });
 
-it("invite-people: Ben reads, writes, is removed, returns and copies the team", async () => {
-  const { page, on, acme, settled } = scene("invite-people");
-  const ann = await (await on("ann")).create(acme);
+it("teams: Ben reads, writes, is removed, returns and copies the team", async () => {
+  const { page, on, settled } = scene("teams");
+  const { team: ann } = await page.run<{ team: Team }>("app.create", { app: await on("ann") });
   const step = (team: Team, part: string) => page.run(part, { team, userAccepts: () => true }).then(settled);
   await step(ann, "team.invite");
-  const { team: ben } = await page.run<{ team: Team }>("app.join", { app: await on("ben") });
+  const { team: ben } = await page.run<{ team: Team }>("app.join", {
+    app: await on("ben"),
+    onProgress: undefined,
+  });
   await settled();
   await step(ann, "setRole");
   expect(await ben.me.ready()).toMatchObject({ canWrite: true });
@@ -102,11 +106,11 @@ it("add-sign-in: a passkey signs in", async () => {
   expect(await tablet.app.resume()).toMatchObject({ name: "Acme" });
 });
 
-it("keep-copies-small: an admin empties the trash", async () => {
-  const { page, on, acme } = scene("keep-copies-small");
+it("delete-rows: an admin empties the trash of a team with the app's window", async () => {
+  const { page, on, acme } = scene("teams");
   const { app } = await page.run<{ app: App }>("defineApp");
   const team = await (await on("ann", app.schema)).create(acme);
   const cards = team.tables["cards"]!;
   await cards.delete(await cards.insert({ title: "A password" }));
-  await page.run("emptyTrash", { team });
+  await new CodeBlocks("delete-rows", { team }).run("emptyTrash");
 });
