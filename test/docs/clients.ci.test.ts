@@ -33,6 +33,8 @@ interface Language {
   readonly name: string;
   /** The language tag of the page's code block. */
   readonly fence: string;
+  /** The file with the program, if the page only links to it. */
+  readonly linked?: string;
   /** The tests are skipped if it is not installed. */
   readonly tool: string;
   /** Its compiler is a heavy program, which only soak installs. */
@@ -88,6 +90,7 @@ const LANGUAGES: readonly Language[] = [
   {
     name: "Go",
     fence: "go",
+    linked: "examples/go-client/hello.go",
     tool: "go",
     isSlow: true,
     build: ([file]) => must("go", "build", "-o", `${file}.out`, file!),
@@ -108,7 +111,7 @@ const LANGUAGES: readonly Language[] = [
 
 const TRIED = LANGUAGES.filter(({ isSlow = false }) => isSoak || !isSlow);
 
-describe.each(TRIED)("a program in $name", ({ name, fence, tool, example, cwd, build, run }) => {
+describe.each(TRIED)("a program in $name", ({ name, fence, linked, tool, example, cwd, build, run }) => {
   const isMissing = !has(tool);
   const skipped = isMissing ? ` (skipped because ${tool} is not installed)` : "";
 
@@ -117,7 +120,8 @@ describe.each(TRIED)("a program in $name", ({ name, fence, tool, example, cwd, b
 
   beforeAll(() => {
     mkdirSync(own);
-    writeFileSync(hello, blockOf(fence).replaceAll("8123", port));
+    const code = linked === undefined ? blockOf(fence) : readFileSync(join(ROOT, linked), "utf8");
+    writeFileSync(hello, code.replaceAll("8123", port));
     const others = example === undefined ? [] : [example.client, example.cases];
     for (const file of others) copyFileSync(join(ROOT, file), join(own, basename(file)));
     build?.([hello, ...others.map((file) => join(own, basename(file)))]);

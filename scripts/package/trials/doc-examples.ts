@@ -14,7 +14,7 @@ import { CROSSINGS_PROGRAM } from "./crossings.ts";
 import { inFolder, type Use } from "./uses.ts";
 
 const COUNTER = `${folderOf("docs/build/store-types.md")}/counter`;
-const HTTP = "docs/build/http.md";
+const HTTP = "docs/reference/http.md";
 const EXAMPLES = "my-app/examples";
 /** The error in this file shows that tsc has checked the types. */
 const WRONG = "wrong.js";
@@ -43,7 +43,9 @@ export const INSTALL_FOR_EXAMPLES: Use = {
       "ws@8.23.4 @types/ws@8.18.2",
       // The docs install this major version, and the workspace has an earlier one.
       "fast-check@5.0.1",
-      ...["http.md", "queries.md"].map((page) => installCommandOf(page).replace("npm install ", "")),
+      ...["../reference/http.md", "queries.md"].map((page) =>
+        installCommandOf(page).replace("npm install ", ""),
+      ),
     ].join(" "),
   ]),
 };
