@@ -69,7 +69,7 @@ async function scene(page: string, data = "/var/lib/lattice-keeper") {
   return { root, keeper, ann, blocks, runSteps, createTeam, rentOnKeeper };
 }
 
-it.each(["manage-customers", "monitor-a-keeper"])("%s prints what it says", async (page) => {
+it.each(["start-a-keeper", "monitor-a-keeper"])("%s prints what it says", async (page) => {
   const { blocks, runSteps } = await scene(page);
   for (const block of blocks) await runSteps(block);
 });
@@ -90,13 +90,13 @@ it("back-up-a-keeper: a member sends what the backup lacks", async () => {
   expect(await rentOnKeeper(invite)).toBe("900");
 });
 
-it.runIf(HAS_POSTGRES)("grow-a-keeper: a team moves into a database and back", async () => {
+it.runIf(HAS_POSTGRES)("keeper-fleet: a team moves into a database and back", async () => {
   const postgres = await Postgres.start();
   onTestFinished(() => postgres.close());
   const s3 = await serveMemoryBucket();
   onTestFinished(() => s3[Symbol.dispose]());
   const { root, keeper, ann, blocks, runSteps, createTeam, rentOnKeeper } = await scene(
-    "grow-a-keeper",
+    "keeper-fleet",
     "/var/lib/old",
   );
   const invite = await createTeam();

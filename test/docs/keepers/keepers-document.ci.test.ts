@@ -1,4 +1,4 @@
-/** Runs the examples for a team in docs/run/keepers.md and move-to-another-keeper.md. */
+/** Runs the examples for a team in docs/run/keepers.md. */
 import { it, onTestFinished } from "vitest";
 import { keeperToken, openKeeper } from "../../../packages/runtime/src/keeper/index.ts";
 import { IN_PROCESS, newNode, temporaryDirectory } from "../../harness/daemons/index.ts";
@@ -23,9 +23,7 @@ it("a team adds a keeper, meets through it, and moves to another, as the example
     nodes.ann.start(),
     nodes.ben.start(),
   ]);
-  const blocks = ["docs/run/keepers.md", "docs/run/move-to-another-keeper.md"].flatMap((page) =>
-    blocksOf(page),
-  );
+  const blocks = blocksOf("docs/run/keepers.md");
   for (const [at, block] of blocks.entries()) {
     // A removal gives the members only a moment to confirm that they know the next keeper.
     if (block.steps[0]!.command.includes("keeper remove")) await nodes.ann.answer("store", "wait", "all");

@@ -1,6 +1,6 @@
 /**
  * The public calls that move a keeper between the directory of one process and the *engines* that several processes
- * share: PostgreSQL and a bucket. docs/run/grow-a-keeper.md has the steps.
+ * share: PostgreSQL and a bucket. docs/run/keeper-fleet.md has the steps.
  *
  * Both load their implementation only when they are called, so that other programs do not load the drivers for those
  * servers.
