@@ -18,7 +18,7 @@ export type Limit = FrontLimit | PeerLimit | MemberLimit;
 
 const MORE_MEMORY = "give the member a larger heap (--max-old-space-size in NODE_OPTIONS)";
 
-/** What happened, and what to do. docs/cluster/README.md has the values. */
+/** What happened, and what to do. docs/reference/limits.md has the values. */
 const TEXTS: Readonly<Record<Limit, string>> = {
   connections:
     "a client's connection was refused; raise the limit of open files (ulimit -n), or use other members too",

@@ -96,7 +96,7 @@ test("a limit is always counted, and logged once a minute", () => {
 });
 
 test("the manual lists every limit", () => {
-  const manual = readFileSync(join(import.meta.dirname, "../../../../../docs/cluster/README.md"), "utf8");
+  const manual = readFileSync(join(import.meta.dirname, "../../../../../docs/reference/limits.md"), "utf8");
   const { counts } = new LimitReports(
     () => {},
     () => 0,
