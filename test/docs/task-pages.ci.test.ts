@@ -1,4 +1,5 @@
-/** Sets up the situation of each task page of docs/use, runs its steps, and compares their output. */
+/** Sets up the situation of each story in the task pages, runs its steps, and compares their output. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { keeperToken, openKeeper } from "../../packages/runtime/src/keeper/index.ts";
@@ -10,19 +11,22 @@ import { blocksOf, runBlock } from "./team-transcript.ts";
 /** Times, addresses, and counts that include a node's own bookkeeping. A page shows examples of them. */
 const VARYING = /\d{4}-\d\d-\d\dT[\d:.]+Z|keeper\.example\.org|\d+(?= kept)|(?<=covers )\d+/g;
 
-page("teams", async (story) => {
+/** For each page, the headings at which its stories begin. */
+const headingsByPage = new Map<string, string[]>();
+
+section("use/teams", "Create the team", async (story) => {
   await story.next(3);
   await story.shows("ben", "team list", /admin/);
   await story.next();
 });
 
-page("devices", async (story) => {
+section("use/account", "Add a device", async (story) => {
   await story.createTeam();
   await story.run("tablet", "team create garden");
   await story.next(2);
 });
 
-page("phrase", async (story) => {
+section("use/account", "Keep your phrase", async (story) => {
   await story.createTeam();
   await story.next(2);
   await story.shows("laptop", "account status", /saved +yes/);
@@ -30,13 +34,30 @@ page("phrase", async (story) => {
   await story.shows("new", "get rent", /^900$/);
 });
 
-page("somebody-leaves", async (story) => {
+section("use/teams", "Remove a member", async (story) => {
   await story.createTeam("ben");
   await story.next(2);
   await story.shows("laptop", "get power", /^65$/);
 });
 
-page("stolen-phone", async (story) => {
+section("use/recover", "A device is lost or stolen", async (story) => {
+  await story.run("laptop", "team create flat");
+  await story.run("laptop", "account rename ann");
+  await story.run("laptop", "account phrase --save-phrase phrase.txt");
+  for (const name of ["desktop", "phone"])
+    await story.run(name, `account join ${await story.run("laptop", "account link --no-wait")} --yes`);
+  await story.run("laptop", "put rent 900 --wait all");
+  await story.stop("laptop");
+  const synced = await story.run("desktop", "store sync --team flat");
+  expect(synced).toMatch(/phone.*in sync/);
+  expect(synced).toMatch(/laptop.*unreachable/);
+  await story.next(2);
+  await story.run("phone", "put power 60 --wait all");
+  expect(await story.run("new", "get power")).toBe("60");
+  await story.shows("desktop", "account status", /saved +on your devices.*new/);
+});
+
+section("use/recover", "If it was stolen", async (story) => {
   await story.createTeam("ben");
   const link = await story.run("laptop", "account link --save-phrase phrase.txt --no-wait");
   await story.run("phone", `account join ${link} --yes`);
@@ -44,10 +65,10 @@ page("stolen-phone", async (story) => {
   await story.markTime();
   await story.next();
   await story.stop("phone");
-  await story.next(2);
+  await story.next();
 });
 
-page("recover", async (story) => {
+section("use/recover", "All devices are lost", async (story) => {
   await story.createTeam();
   await story.run("laptop", "account phrase --save-phrase phrase.txt");
   await story.shows("laptop", "account status", /saved +yes/);
@@ -56,20 +77,20 @@ page("recover", async (story) => {
   expect(await story.run("new", "get rent")).toBe("900");
 });
 
-page("no-admin", async (story) => {
+section("use/recover", "No admin is left", async (story) => {
   await story.createTeam("ben");
   await story.stop("laptop");
-  await story.next(2);
+  await story.next();
   await story.shows("new", "get rent", /^900$/);
 });
 
-page("close-a-team", async (story) => {
+section("use/teams", "Leave a team", async (story) => {
   await story.createTeam("ben");
   await story.run("ben", "account phrase --save-phrase bens.txt");
   await story.next(3);
 });
 
-page("undo", async (story) => {
+section("use/undo", "Undo a mistake", async (story) => {
   await story.createTeam("ben");
   await story.run("laptop", "put bills/power 60");
   await story.run("laptop", "put bills/water 25 --wait ben");
@@ -77,9 +98,9 @@ page("undo", async (story) => {
   await story.next(4);
 });
 
-page("history", (story) => story.next(2));
+section("use/history", "Keep only a window", (story) => story.next(2));
 
-page("erase", async (story) => {
+section("use/history", "Erase a secret", async (story) => {
   await story.createTeam("ben");
   await story.next(2);
   // A later write arrives only after Ben's node has followed the erasure.
@@ -87,7 +108,7 @@ page("erase", async (story) => {
   await story.next();
 });
 
-page("repair-a-checkpoint", async (story) => {
+section("internals/repair-a-checkpoint", "Repair a checkpoint", async (story) => {
   await story.createTeam("ben");
   await story.run("laptop", "store create sensors --parent flat --window 1s");
   await story.run("laptop", "--store sensors put kitchen 21 --wait ben");
@@ -100,14 +121,17 @@ page("repair-a-checkpoint", async (story) => {
   await story.shows("ben", "--store sensors store activity", /kitchen/);
 });
 
-function page(name: string, follow: (story: Story) => Promise<void>): void {
-  it(`docs/use/${name}.md shows what its steps print`, async () => {
+/** Tests the story that begins at a heading, and lasts until the next story of that page. */
+function section(page: string, heading: string, follow: (story: Story) => Promise<void>): void {
+  const path = `docs/${page}.md`;
+  headingsByPage.set(path, [...(headingsByPage.get(path) ?? []), heading]);
+  it(`${path} shows what the steps of "${heading}" print`, async () => {
     const dataDirectory = temporaryDirectory();
     const papers = temporaryDirectory();
     const listen = [{ host: "127.0.0.1", port: 0 }];
     const keeper = await openKeeper({ dataDirectory, listen, browsers: false });
     onTestFinished(() => keeper.close());
-    const story = new Story(blocksOf(`docs/use/${name}.md`), {
+    const story = new Story(blocksOfStory(path, heading), {
       "latticekeeper1…": keeperToken({ dataDirectory, account: "ann" }),
       "keeper.example.org": keeper.addresses[0]!,
       "phrase.txt": join(papers, "phrase.txt"),
@@ -119,7 +143,20 @@ function page(name: string, follow: (story: Story) => Promise<void>): void {
   });
 }
 
-/** The machines of one page. Each starts when it is first used. */
+/** The first story of a page also gets the blocks above its heading, so that every block is run. */
+function blocksOfStory(path: string, heading: string): ConsoleBlock[] {
+  const lines = readFileSync(new URL(`../../${path}`, import.meta.url), "utf8").split("\n");
+  const lineOf = (title: string): number => lines.findIndex((line) => /^#+ (.*)/.exec(line)?.[1] === title);
+  const start = lineOf(heading);
+  expect(start, `the heading "${heading}"`).not.toBe(-1);
+  const starts = headingsByPage
+    .get(path)!
+    .map(lineOf)
+    .toSorted((left, right) => left - right);
+  return blocksOf(path).filter(({ line }) => (starts.findLast((each) => each < line) ?? starts[0]) === start);
+}
+
+/** The machines of one story. Each starts when it is first used. */
 class Story {
   readonly remaining: ConsoleBlock[];
   readonly #meanings: Record<string, string>;
@@ -130,7 +167,7 @@ class Story {
     this.#meanings = meanings;
   }
 
-  /** Runs the next blocks of the page. */
+  /** Runs the next blocks of the story. */
   async next(count = 1): Promise<void> {
     expect(this.remaining.length).toBeGreaterThanOrEqual(count);
     for (const block of this.remaining.splice(0, count)) {

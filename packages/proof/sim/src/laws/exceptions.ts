@@ -13,7 +13,7 @@ interface Exception {
 
 export const EXCEPTIONS: Readonly<Record<string, Exception>> = {
   "a lost phrase that keeps its rank": {
-    docs: "docs/use/phrase.md",
+    docs: "docs/use/account.md",
     example: "handOver,renewedOwner,only,up,right,command",
     matches: ({ law, cause, device }) =>
       law === 3 && cause === "no advice gets past outranked" && device.human.hasLostPaper === true,
@@ -27,7 +27,7 @@ export const EXCEPTIONS: Readonly<Record<string, Exception>> = {
       row?.isByFormerWriter === true,
   },
   "a write that a removal or a lower role could not see": {
-    docs: "docs/use/somebody-leaves.md",
+    docs: "docs/use/teams.md",
     example: "remove,owner,only,up,right,app,heedless",
     matches: ({ law, row }) => law === 4 && row?.isOvertaken === true,
   },

@@ -1,5 +1,5 @@
 /**
- * Warns if a keeper may hold files despite an erasure (docs/use/erase.md). Service.
+ * Warns if a keeper may hold files despite an erasure (docs/use/history.md). Service.
  *
  * A keeper cannot see which writes name a file. So it may hold one until a snapshot lacks it a week after the upload, and
  * a quiet team never writes that snapshot unasked.

@@ -20,7 +20,7 @@ export interface FindingSources extends SessionPorts {
   readonly disputes: Disputes;
 }
 
-const REPAIR_DOCS = "see docs/use/repair-a-checkpoint.md";
+const REPAIR_DOCS = "see docs/internals/repair-a-checkpoint.md";
 
 /** The problems that keep the store from syncing. */
 export function syncProblems(store: Store, sources: FindingSources): Reason[] {
