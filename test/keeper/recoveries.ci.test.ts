@@ -100,7 +100,7 @@ it("retires no device when a removal enters a missing team", LONG, async () => {
   for (const name of NAMES.slice(0, 28)) {
     mesh.skip(60_000);
     const device = await started(mesh, name);
-    await allOf(device.node.join(link, { phrase, sparesDevices: true }));
+    await allOf(device.node.join(link, { phrase, keepsUnusedDevices: true }));
     await device.stop();
   }
   await laptop.stop();

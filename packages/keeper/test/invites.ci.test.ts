@@ -93,7 +93,7 @@ describe("with a leaked invite or phrase", () => {
     await onKeeper(ann);
     await ann.stop();
     const [, phrase] = await withPhrase(mesh, "thief");
-    const thief = { ...mesh.device("thief").node.people.newcomer, signer: mesh.signer("mal") };
+    const thief = { ...mesh.device("thief").node.people.profile, signer: mesh.signer("mal") };
     const planting = enrolAtKeeper(mesh, token, async (invite, offer) =>
       enrolByTicket(invite, offer, thief).slice(0, 1),
     );
@@ -142,7 +142,7 @@ describe("with a leaked invite or phrase", () => {
     const code = inviteSigner(decodeInviteToken(token).secret);
     const spy = mesh.signer("spy");
     const offer = offerFor(root, code, mesh.clock.now());
-    await root.ingest(enrolByTicket(code, offer, { ...mal.node.people.newcomer, signer: spy }));
+    await root.ingest(enrolByTicket(code, offer, { ...mal.node.people.profile, signer: spy }));
     await ownActor(root).write([
       admission(spy, { genesisHash: root.genesisHash, person: offer.person, role: Role.ADMIN }, {}),
     ]);
@@ -256,7 +256,7 @@ describe("a member that has seen the invite for a group", () => {
     const { ann, mal, root, ticket } = await group(mesh);
     await ann.stop();
     for (const name of ["first", "second"]) {
-      const newcomer = { ...mal.node.people.newcomer, signer: mesh.signer(name), name };
+      const newcomer = { ...mal.node.people.profile, signer: mesh.signer(name), name };
       await root.ingest(enrolByTicket(ticket, offerFor(root, ticket, mesh.clock.now()), newcomer));
     }
     expect(findingsOn(mal).join()).toContain("second has joined with an invite that was used up");
@@ -278,7 +278,7 @@ describe("a member that gives a key a second grant", () => {
     await mesh.pass(5_000);
     const root = mal.node.open("team");
     const ticket = inviteSigner(decodeInviteToken(token).secret);
-    const spy = { ...mal.node.people.newcomer, signer: mesh.signer("spy"), name: "spy" };
+    const spy = { ...mal.node.people.profile, signer: mesh.signer("spy"), name: "spy" };
     await root.ingest(enrolByTicket(ticket, offerFor(root, ticket, mesh.clock.now()), spy));
     await ownActor(root).write([
       admission(ticket, { genesisHash: root.genesisHash, person: mal.self, role: Role.READER }, {}),
@@ -341,7 +341,7 @@ it("an admin cannot reopen a code that another has withdrawn", async () => {
   const code = inviteSigner(decodeInviteToken(token).secret);
   await ann.client.store.uninvite({ ...TEAM, invite: toHex(inviteId(decodeInviteToken(token))) });
   await mesh.pass(2_000);
-  const spy = { ...mal.node.people.newcomer, signer: mesh.signer("spy"), name: "spy" };
+  const spy = { ...mal.node.people.profile, signer: mesh.signer("spy"), name: "spy" };
   await root.ingest(enrolByTicket(code, offerFor(root, code, mesh.clock.now()), spy));
   const tips = [root.system.admissionOf(spy.signer.publicKey)!];
   const revoke = weaver.Revoke.create({

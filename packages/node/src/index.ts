@@ -46,7 +46,7 @@ export {
   type RoleOutcome,
   type RoleRequest,
 } from "./features/membership/members/role-steps.ts";
-export { hasGoneAlone, returningKeyOf } from "./features/membership/people/has-gone-alone.ts";
+export { isOutIndividually, returningKeyOf } from "./features/membership/people/former-keys.ts";
 export { isForDevice } from "./features/membership/people/key-invites.ts";
 export { moveNoteIn } from "./features/history/copy/move-notes.ts";
 export { Node } from "./node.ts";

@@ -1,6 +1,6 @@
 import { expect, it, vi } from "vitest";
 import { keyOf, SystemScript } from "../../../test/harness/system-script.ts";
-import { recoveryKeysWith } from "../src/features/membership/people/boxes.ts";
+import { recoveryKeysWith } from "../src/features/membership/people/recovery-keys.ts";
 
 it("requests for a tag search the ops once after each change, however many recovery keys lack a box", () => {
   const script = new SystemScript().play("ann raise 4; ann admit ben reader");

@@ -10,7 +10,7 @@ import {
   type PubKey,
 } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
-import { hasGoneAlone, returningKeyOf } from "@lattice/node";
+import { isOutIndividually, returningKeyOf } from "@lattice/node";
 import { KeyKind, type Member, type SystemState } from "@lattice/systemstore";
 
 export const KEY_DIGITS_MIN = 4;
@@ -51,7 +51,7 @@ export function findReturner(member: string, system: SystemState): PubKey {
   const phrase = system
     .allKeys()
     .find((key) => toHex(key) === member && system.kindOf(key) === KeyKind.RECOVERY);
-  return phrase && !hasGoneAlone(system, phrase)
+  return phrase && !isOutIndividually(system, phrase)
     ? phrase
     : findPerson(member, system, { purpose: "readmit" });
 }
@@ -91,7 +91,7 @@ export function findPerson(
     );
   }
   // The name of a person must not bring back a device that was removed alone.
-  const whole = found.find(({ key }) => !hasGoneAlone(system, key));
+  const whole = found.find(({ key }) => !isOutIndividually(system, key));
   const isById = !found.some((each) => hasName(each) || isKeyOf(member, each.key));
   const isReturning = purpose === "readmit" && (personName === member || isById);
   const phrase = whole === undefined && isReturning ? returningKeyOf(system, found[0].key) : undefined;

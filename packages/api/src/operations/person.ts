@@ -47,7 +47,7 @@ export const person: Operations<"person"> = {
 
 export function ownPerson(node: NodeCore): daemon.Person {
   const { name, hasPhrase } = node.people;
-  const uncovered = hasPhrase ? node.people.uncovered() : [];
+  const uncovered = hasPhrase ? node.people.rootsWithoutPhrase() : [];
   return { name, hasPhrase, uncovered: namesOf(node, uncovered), warnings: [] };
 }
 

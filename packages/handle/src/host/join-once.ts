@@ -89,7 +89,7 @@ export async function membershipOf(
   if (copy !== undefined && node.livePeers(copy).length === 0) void node.findByLink(invite);
   if (isNewInvite && host.isOffline?.() !== true) {
     const isInSync = (): boolean => node.custody.isInSync(copy) && knowsInvite(copy, invite);
-    await waitUntil(() => !copy.isOpen || isInSync() || node.departures.isOutsideAfresh(copy), signal);
+    await waitUntil(() => !copy.isOpen || isInSync() || node.departures.isConfirmedOutside(copy), signal);
   }
 
   const known = node.storeOfInvite(invite);

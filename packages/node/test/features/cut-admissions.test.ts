@@ -5,7 +5,7 @@ import { Mesh } from "../../../../test/harness/nodes/mesh.ts";
 import { createRoot } from "../../../../test/harness/nodes/steps.ts";
 import { keyOf, signerOf, SystemScript } from "../../../../test/harness/system-script.ts";
 import { keyActor, ownActor } from "../../src/features/membership/people/actor.ts";
-import { recoveryOf } from "../../src/features/membership/people/boxes.ts";
+import { recoveryOf } from "../../src/features/membership/people/recovery-keys.ts";
 import { admission } from "../../src/features/membership/people/enrolment.ts";
 
 /** Ann has removed Ben. He has not heard of that, and has made an invite with which these devices have joined. */

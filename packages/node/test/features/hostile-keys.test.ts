@@ -18,8 +18,8 @@ import { keyOf, SystemScript } from "../../../../test/harness/system-script.ts";
 import { inviteCredentials } from "../../src/features/membership/joining/credentials.ts";
 import { admissionCuts } from "../../src/features/membership/members/revocations.ts";
 import { ownActor } from "../../src/features/membership/people/actor.ts";
-import { recoveryKeysOf } from "../../src/features/membership/people/boxes.ts";
-import { closingSteps } from "../../src/features/membership/people/closings.ts";
+import { recoveryKeysOf } from "../../src/features/membership/people/recovery-keys.ts";
+import { closingSteps } from "../../src/features/membership/people/invite-closing.ts";
 import { admission } from "../../src/features/membership/people/enrolment.ts";
 import {
   chainEndOf,
@@ -217,7 +217,7 @@ it("a newcomer consents only to the person and the role of its invite", async ()
   await using mesh = new Mesh();
   const { ann, root, mal, endOf } = await team(mesh);
   const token = decodeInviteToken((await ann.invite(root, { role: Role.WRITER, expiresInMs: 0 })).token);
-  const { enrol } = inviteCredentials(token, (await mesh.node("cara")).people.newcomer);
+  const { enrol } = inviteCredentials(token, (await mesh.node("cara")).people.profile);
   const invite = inviteSigner(token.secret);
   const { signature: consent } = signConsent(invite, root.genesisHash, {
     person: invite.publicKey,

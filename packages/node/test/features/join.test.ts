@@ -181,7 +181,7 @@ describe("a join", () => {
     const token = await invite(alice, store);
     const decoded = decodeInviteToken(token);
     const transport = mesh.transport("bob");
-    const newcomer = { ...alice.people.newcomer, signer: mesh.signer("bob") };
+    const newcomer = { ...alice.people.profile, signer: mesh.signer("bob") };
     // The member admits this key, but no node of it hears of that.
     await requestJoin(await transport.open(alice.self, JOIN_PROTOCOL), {
       ...inviteCredentials(decoded, newcomer),

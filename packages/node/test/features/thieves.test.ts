@@ -7,7 +7,7 @@ import { createChild, createRoot } from "../../../../test/harness/nodes/steps.ts
 import { keyActor, ownActor } from "../../src/features/membership/people/actor.ts";
 import { admission } from "../../src/features/membership/people/enrolment.ts";
 import { grantStep } from "../../src/features/membership/people/grants.ts";
-import { keysToReadmit } from "../../src/features/membership/people/has-gone-alone.ts";
+import { keysToReadmit } from "../../src/features/membership/people/former-keys.ts";
 import {
   chainEndOf,
   signChain,

@@ -3,7 +3,7 @@ import { Role } from "@lattice/systemstore";
 import { describe, expect, it } from "vitest";
 import { keyOf } from "../../../../test/harness/system-script.ts";
 import {
-  deviceAndOffspring,
+  deviceAndDescendants,
   devicesThatStay,
   keysAbove,
   keysToRemove,
@@ -59,7 +59,7 @@ describe("the removal of Ben's phone as of a time takes", () => {
     ["what it has added to a second person, each once",
       `ann admit cy writer; cy admit phone writer person=cy; ${PAD} phone admit pad writer person=cy; phone admit spy writer person=cy`, "", "phone pad spy"],
   ])("%s", (_, steps, kept, expected) => {
-    expect(namesOf(deviceAndOffspring(systemAfter(steps), keyOf("phone"), keysOf(kept)))).toBe(expected);
+    expect(namesOf(deviceAndDescendants(systemAfter(steps), keyOf("phone"), keysOf(kept)))).toBe(expected);
   });
 });
 

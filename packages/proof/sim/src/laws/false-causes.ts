@@ -79,7 +79,7 @@ function refusesRightPhrase(call: Call, { advice }: Problem): boolean {
 }
 
 function usesGivenPhrase({ device: { host }, phrase }: Call): boolean {
-  const { phraseKey } = host.machine.node!.people.newcomer;
+  const { phraseKey } = host.machine.node!.people;
   return phraseKey !== undefined && equalBytes(phraseKey, keysOfPhrase(phrase!).publicKey);
 }
 

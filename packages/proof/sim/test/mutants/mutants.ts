@@ -35,7 +35,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     world: "invites",
     about: "closing a ticket removes its newcomer",
-    file: "packages/node/src/features/membership/people/tickets.ts",
+    file: "packages/node/src/features/membership/people/ticket-closing.ts",
     find: "revocationOp(root, closing, tips)",
     replace: "revocationOp(root, closing, [])",
   },
@@ -120,7 +120,7 @@ export const MUTANTS: readonly Mutant[] = [
     world: "year",
     about: "an early cut takes the founding of a team",
     file: "packages/node/src/features/membership/members/revoker.ts",
-    find: "spareFounding(root, targets, sinceMs)",
+    find: "cutTimeAfterFounding(root, targets, sinceMs)",
     replace: "sinceMs",
   },
   {

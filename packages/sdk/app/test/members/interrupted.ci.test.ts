@@ -72,7 +72,7 @@ it("says that a failed call for a new phrase has put the device into the new acc
   const ann = await world.start("ann");
   await ann.found("flat");
   await ann.savePhrase();
-  vi.spyOn(ann.node.people, "cover").mockRejectedValueOnce(new Error("the disk is full"));
+  vi.spyOn(ann.node.people, "addPhraseTo").mockRejectedValueOnce(new Error("the disk is full"));
   expect(await failureOf(ann.account.newPhrase())).toMatchObject({
     message: expect.stringMatching(/^this device is in the new account, .*: the disk is full$/),
     details: { outcome: "written" },

@@ -14,9 +14,9 @@ import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, reason, storeIdOf, toHex, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { teamName } from "../../../stores/store-name.ts";
-import { hasGoneAlone } from "../people/has-gone-alone.ts";
+import { isOutIndividually } from "../people/former-keys.ts";
 import { isMigrated, NOT_MIGRATED } from "../people/migration/assert-migrated.ts";
-import { isCovered } from "../people/phrases.ts";
+import { canRecoverWith } from "../people/add-phrase.ts";
 import { isAddedByRemovedDevice, type ListedTeam } from "./account-notes.ts";
 import type { AccountParts } from "./account-parts.ts";
 import { newerRecoveryKeys } from "./move/former-phrases.ts";
@@ -144,7 +144,7 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
   // that another key has removed it. Only both together suggest a theft: a sign-out or the removal of the whole person
   // does not.
   const stillInAccount = own.devices
-    .filter((device) => hasGoneAlone(root.system, device) && wasRemoved(root, device))
+    .filter((device) => isOutIndividually(root.system, device) && wasRemoved(root, device))
     .map((device) => deviceStillInAccount(own, root, device));
   return [
     ...stillInTeam,
@@ -196,7 +196,7 @@ function roleUnconfirmed(root: Store): Reason {
 export function notCoveredByPhrase(own: OwnAccount, root: Store): Reason[] {
   const { phraseKey } = own.notes;
   // The phrase's public key is unknown while this node cannot decrypt the account's notes.
-  if (phraseKey === undefined || isCovered(root, phraseKey)) return [];
+  if (phraseKey === undefined || canRecoverWith(root, phraseKey)) return [];
   // Another device has replaced the phrase, and `newerPhraseFindings` has the next step.
   if (own.hasTeam(root) && newerRecoveryKeys(own.notes, root).length > 0) return [];
   // A team of an earlier release takes no phrase until an admin's node has *migrated* it to the present rules.

@@ -34,7 +34,7 @@ import { decodeInviteToken } from "@lattice/systemstore";
 import { loadRareSteps } from "#rare-account-steps";
 import type { NodeFeature } from "../../../feature.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
-import { linkOfTicket, ticketOfLink } from "../joining/account-link.ts";
+import { accountLinkOf, inviteOfAccountLink } from "../joining/account-link.ts";
 import type { JoinChoices, JoinStep } from "../joining/joining.ts";
 import type { MadeInvite } from "../people/invite-types.ts";
 import { accountFindings, teamFindings } from "./account-findings.ts";
@@ -295,7 +295,8 @@ export class Account {
       return { result: await enter(), warnings: [] };
     } catch (error) {
       if (codeIn(reasonOf(error))?.code !== "account-exists" || !this.#own.isImplicit) throw error;
-      const linked = link === undefined ? {} : { linked: decodeInviteToken(ticketOfLink(link)).genesisHash };
+      const linked =
+        link === undefined ? {} : { linked: decodeInviteToken(inviteOfAccountLink(link)).genesisHash };
       return await this.#move.run({ ...request, ...linked }, enter);
     }
   }
@@ -321,7 +322,7 @@ export class Account {
    * link would give the stranger all teams.
    */
   phraseOfLink(link: string, phrase: string | undefined): string {
-    const { genesisHash } = decodeInviteToken(ticketOfLink(link));
+    const { genesisHash } = decodeInviteToken(inviteOfAccountLink(link));
     if (phrase === undefined)
       throw needsPhrase("the phrase of the link's account must show that it is yours");
     if (equalBytes(this.#own.genesisOf(phrase).hash, genesisHash)) return phrase;
@@ -348,7 +349,7 @@ export class Account {
     // After `settle`, the account has listed its teams and reached its keepers, so the invite can name those keepers as
     // contacts.
     const made = await make(root);
-    return { ...made, token: linkOfTicket(made.token) };
+    return { ...made, token: accountLinkOf(made.token) };
   }
 
   /**

@@ -33,13 +33,13 @@ import {
 } from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
-import { namesFormerMember } from "../joining/refusals.ts";
+import { isFormerMemberRefusal } from "../joining/refusals.ts";
 import { includesBytes } from "../members/key-checks.ts";
 import { assertKeepsNewerPhrase } from "../members/newer-phrase.ts";
 import { assertNoEviction } from "../members/preview/cut-warnings.ts";
 import { RoleChanges } from "../members/role-changes.ts";
 import type { RoleOutcome } from "../members/role-steps.ts";
-import { spareFounding } from "../people/spare-founding.ts";
+import { cutTimeAfterFounding } from "../people/cut-time-after-founding.ts";
 import type { AccountParts } from "./account-parts.ts";
 import { ROWS_TYPE } from "./data-store.ts";
 import { newerRecoveryKeys } from "./move/former-phrases.ts";
@@ -117,7 +117,7 @@ async function removeFromAccount(state: In<"in-account">, parts: Parts): Promise
   const sinceMs = request.sinceMs ?? earliestCutMs(account.system, device);
   const view = { system: account.system, founder: account.history.genesis.intention.author };
   // A time that is too early would also undo the creation of the account, so the cut then starts after that creation.
-  const cutMs = spareFounding(account, [device], sinceMs);
+  const cutMs = cutTimeAfterFounding(account, [device], sinceMs);
   const verdict = stepsInAccount(view, { ...request, sinceMs: cutMs, isInAccount: home === account });
   if (verdict.kind === "too-late-to-keep") throw tooLateToKeep(own, verdict.device, nameOf);
 
@@ -221,7 +221,7 @@ async function prepareTeams({ plan }: In<"out-of-account">, { own, joiner }: Par
 
   // If the person is out of a team, only an admin can let them back in. Repeating the removal would not help, so such a
   // team is a warning and not a failure.
-  const isPersonOut = ({ error }: TeamFailure): boolean => namesFormerMember(error);
+  const isPersonOut = ({ error }: TeamFailure): boolean => isFormerMemberRefusal(error);
   const warnings = [
     ...plan.warnings,
     ...notEntered.filter(isPersonOut).map(onlyAdminsCanRemove),

@@ -25,9 +25,10 @@ export async function enterAccount(
       // The join gives this device its name only in the account. Setting it as the node's name brings it into the teams
       // too.
       if (choices.name !== undefined) await own.ports.name.set(choices.name);
-      // A person can have only so many devices, so a join with the phrase may remove an unused one. `sparesDevices`
-      // prevents that: a recovery removes unused devices afterwards, in the account and all its teams together.
-      await lastStepOf(startJoin(token, { ...choices, sparesDevices: true }, own.ports));
+      // A person can have only so many devices, so a join with the phrase may remove an unused one.
+      // `keepsUnusedDevices` prevents that: a recovery removes unused devices afterwards, in the account and all its
+      // teams together.
+      await lastStepOf(startJoin(token, { ...choices, keepsUnusedDevices: true }, own.ports));
     } finally {
       // Only a failed join leaves no entry. If there is a copy, it stays, because its sync continues in the background.
       if (own.entry === undefined) await own.discard();

@@ -14,7 +14,7 @@ import { advice, coded, codeIn, LatticeError, reason, reasonOf, type PubKey } fr
 import { decodeInviteToken, inviteId, type InviteToken } from "@lattice/systemstore";
 import { isMigrated } from "../people/migration/assert-migrated.ts";
 import { LINK_WAIT_MS } from "../../../limits.ts";
-import { ticketOfLink } from "../joining/account-link.ts";
+import { inviteOfAccountLink } from "../joining/account-link.ts";
 import type { JoinChoices } from "../joining/joining.ts";
 import { consentIn } from "./account-notes.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
@@ -35,7 +35,7 @@ export async function awaitLinked(
 ): Promise<{ name: string; isDone: boolean }> {
   const { own } = tasks.parts;
   const { clock, self } = own.ports;
-  const token = decodeInviteToken(ticketOfLink(link));
+  const token = decodeInviteToken(inviteOfAccountLink(link));
   const findUser = (): PubKey | undefined => userOf(own.rootOrThrow(), token);
 
   const untilExpiry = { timeoutMs: token.expiresMs - clock.now(), signal };
@@ -78,7 +78,7 @@ export async function joinByLink(
   { name, signal }: Pick<JoinChoices, "name" | "signal"> = {},
 ): Promise<{ isDone: boolean }> {
   const { own } = tasks.parts;
-  const ticket = ticketOfLink(link);
+  const ticket = inviteOfAccountLink(link);
   const { genesisHash, person } = decodeInviteToken(ticket);
   // A ticket for a device names the person that the device joins.
   if (!person?.length) throw new LatticeError("invite-invalid", "the link is damaged: ask for a new one");

@@ -6,7 +6,7 @@
  * and what state it is in, and it creates and discards the copy. All operations of the account build on it.
  *
  * The account's genesis follows from its recovery phrase, which `OwnPhrase` looks after. The node adds the phrase's
- * public key, the *phrase key*, to each new team, and keeps it in `people.newcomer`. A phrase that this device has
+ * public key, the *phrase key*, to each new team, and keeps it in `people.phraseKey`. A phrase that this device has
  * *drawn* at random is *unsaved* until the user has typed it back.
  *
  * A *root* is a store without a parent: a team, or the account. In a *move*, this device takes its teams from one
@@ -37,7 +37,7 @@ import { noteEvidence } from "../passkeys/phrase-evidence.ts";
 import { keyActor, mayBeNewer } from "../people/actor.ts";
 import { foundingSteps } from "../people/enrolment.ts";
 import { keysOfPhrase, newRecoveryKey } from "../people/phrase/phrase.ts";
-import { isCovered } from "../people/phrases.ts";
+import { canRecoverWith } from "../people/add-phrase.ts";
 import { ACCOUNT_TYPE, accountGenesis, accountSeed, isPhraseKeyOf } from "./account-genesis.ts";
 import { AccountNotes, type ListedTeam, type Note, type Notes } from "./account-notes.ts";
 import type { AccountPorts } from "./account-ports.ts";
@@ -174,10 +174,10 @@ export class OwnAccount {
     const children = catalog.below(root);
     // A child that is not open here may have data.
     const hasAllChildren = root.system.children().length === children.length;
-    const { phraseKey } = people.newcomer;
+    const { phraseKey } = people;
     // The unsaved phrase goes with the account, so no other store may depend on it for a recovery.
     const reliesOnPhrase = (other: Store): boolean =>
-      other !== root && phraseKey !== undefined && isCovered(other, phraseKey);
+      other !== root && phraseKey !== undefined && canRecoverWith(other, phraseKey);
     return hasAllChildren && children.every(hasNoData) && !people.roots().some(reliesOnPhrase);
   }
 
@@ -350,7 +350,7 @@ export class OwnAccount {
     const phrase = givenPhrase ?? this.phrase.unsaved ?? (await people.newPhrase());
     const { publicKey } = keysOfPhrase(phrase);
     // A node that already uses a phrase for its stores must use the same one for its account.
-    const { phraseKey = publicKey } = people.newcomer;
+    const { phraseKey = publicKey } = people;
     if (!equalBytes(phraseKey, publicKey)) {
       if (givenPhrase === undefined) throw needsExistingPhrase();
       throw wrongPhrase(mayBeNewer(OTHER_PHRASE, advice("save-account", "save the account with it")));
@@ -373,7 +373,7 @@ export class OwnAccount {
     // The recovery key signs the genesis, and then admits this device. As the oldest key, it can remove every device.
     const recovery = newRecoveryKey(phraseKey, random, accountSeed(phrase));
     // The servers that store the account can read these first ops, so the names follow later, encrypted.
-    const founder = { ...people.newcomer, name: "", personName: "", phraseKey };
+    const founder = { ...people.profile, name: "", personName: "", phraseKey };
     const admit = (root: Store): Promise<unknown> =>
       keyActor(root, recovery.signer, clock).write(foundingSteps(genesis.hash, recovery, founder));
     // A *draft* is a store that appears whole or not at all. So no crash leaves an account without the note that has
@@ -442,7 +442,7 @@ export class OwnAccount {
    * without a copy, because it is drawn only for an account.
    */
   #usesPhraseOfAccount(): boolean {
-    const { phraseKey } = this.ports.people.newcomer;
+    const { phraseKey } = this.ports.people;
     const store = this.entry?.store;
     if (phraseKey === undefined) return false;
     return this.phrase.unsaved !== undefined || (store !== undefined && isPhraseKeyOf(store, phraseKey));

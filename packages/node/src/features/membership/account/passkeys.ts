@@ -10,7 +10,7 @@
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf, type Hash } from "@lattice/model";
 import type { Named } from "../../../reach/dialler.ts";
-import { askAdmins } from "../joining/ask-admins.ts";
+import { requestAdmission } from "../joining/request-admission.ts";
 import { otherMembers } from "../joining/follow-link.ts";
 import { claimOf, openWithPasskey, sealForPasskey, type Passkey } from "../passkeys/passkey-box.ts";
 import { claimedBoxes, writeBox } from "../passkeys/stored-boxes.ts";
@@ -170,7 +170,7 @@ export class Passkeys {
     // Nobody joins, so the request has no name and no addresses.
     const asker = { self, clock, dialler: reach.dialler, nodeName: "", addresses: [], signal };
     try {
-      const { grant } = await askAdmins(contact, { ...asker, credentials });
+      const { grant } = await requestAdmission(contact, { ...asker, credentials });
       return this.#openBox(grant.passkeyBox, passkey);
     } catch (error) {
       // `invite-invalid` is that refusal. `explainForRecovery` rethrows any other error.

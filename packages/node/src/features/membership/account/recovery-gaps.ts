@@ -13,7 +13,7 @@ import { cipherOf } from "@lattice/kernel/internal";
 import { mayOweCircleKeys, usedCirclesOf } from "@lattice/keyring";
 import { advice, coded, reason, type PubKey, type Reason } from "@lattice/model";
 import { teamName } from "../../../stores/store-name.ts";
-import { freePlaces } from "../people/grants.ts";
+import { freeDeviceSlots } from "../people/grants.ts";
 import { keeperFindings, notCoveredByPhrase, teamMissing } from "./account-findings.ts";
 import type { AccountParts } from "./account-parts.ts";
 import { MOVE_UNFINISHED, newerPhraseFindings } from "./move/move-findings.ts";
@@ -145,7 +145,7 @@ function whyAccountIsUnkept(parts: AccountParts, root: Store): Reason | undefine
 
 /** A recovery adds a device, and a person can have only so many. */
 function whyNoRoom(own: OwnAccount, root: Store): Reason | undefined {
-  if (freePlaces(root) > 0) return undefined;
+  if (freeDeviceSlots(root) > 0) return undefined;
   const text = reason`a recovery has no room for another device: ${advice("remove-from-account", "remove one that you no longer use")}`;
   const count = root.system.devicesOf(root.author).length;
   return own.ports.retirements.crowding(root)[0] ?? coded("many-devices", { count }, text);

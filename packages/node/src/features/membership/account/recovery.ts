@@ -11,7 +11,7 @@ import { LatticeError, say, type Reason } from "@lattice/model";
 import { encodeStoreLink } from "@lattice/systemstore";
 import type { JoinChoices } from "../joining/joining.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
-import { isCovered } from "../people/phrases.ts";
+import { canRecoverWith } from "../people/add-phrase.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
 import { enterAccount } from "./enter-account.ts";
 import type { OwnAccount } from "./own-account.ts";
@@ -65,7 +65,8 @@ async function runRecovery(
   const verdict = planRecovery(factsOf(own, copy, keeper));
   if (verdict !== "inside") {
     // The phrase is not mistyped if this node has a copy of its account, or if one of its teams has that phrase.
-    const isPhraseRight = copy !== undefined || own.otherRoots().some((root) => isCovered(root, phraseKey));
+    const isPhraseRight =
+      copy !== undefined || own.otherRoots().some((root) => canRecoverWith(root, phraseKey));
     const enter = async (members: Sources): Promise<void> => {
       // A join needs a link, so one is built from the derived genesis and the peers to ask.
       const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });

@@ -16,7 +16,7 @@ import { teamName } from "../../../stores/store-name.ts";
 import { addressOf, type KeeperChoice } from "../../secrecy/keepers/ask-keeper.ts";
 import { mayBeNewer, SYNC_AND_RETRY } from "../people/actor.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
-import { isCovered } from "../people/phrases.ts";
+import { canRecoverWith } from "../people/add-phrase.ts";
 import { isPhraseKeyOf } from "./account-genesis.ts";
 import { isAddedByRemovedDevice } from "./account-notes.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
@@ -97,10 +97,10 @@ async function openAccount(tasks: AccountTasks, mover: Mover, request: SaveReque
  */
 function assertPhraseOfStores(own: OwnAccount, phrase: string): void {
   const { publicKey } = keysOfPhrase(phrase);
-  const { phraseKey } = own.ports.people.newcomer;
+  const { phraseKey } = own.ports.people;
   const roots = rootsWithPhrase(own);
   const isKnown =
-    roots.some((root) => isCovered(root, publicKey)) ||
+    roots.some((root) => canRecoverWith(root, publicKey)) ||
     (phraseKey !== undefined && equalBytes(phraseKey, publicKey));
   // The person has not chosen the phrase of an implicit account, so that phrase does not count as theirs.
   const hasPhrase = roots.length > 0 || (phraseKey !== undefined && !own.isImplicit);
@@ -176,17 +176,17 @@ async function listAllRoots(tasks: AccountTasks): Promise<Reason[]> {
   // The stores are listed like new teams. This syncs the account, and throws unless the node then has the phrase's
   // public key.
   await prepareForNewTeam(tasks, undefined);
-  const phraseKey = people.newcomer.phraseKey!;
+  const phraseKey = people.phraseKey!;
   const isInAccount = (root: Store): boolean =>
-    own.hasTeam(root) && !isAddedByRemovedDevice(own.listed(root)!) && isCovered(root, phraseKey);
+    own.hasTeam(root) && !isAddedByRemovedDevice(own.listed(root)!) && canRecoverWith(root, phraseKey);
 
   const lateTeams: string[] = [];
   for (const root of own.otherRoots().filter((each) => !isInAccount(each))) {
     // A phrase that another device has replaced may have leaked, so it must not come back.
-    if (!isCovered(root, phraseKey) && newerRecoveryKeys(own.notes, root).length === 0) {
+    if (!canRecoverWith(root, phraseKey) && newerRecoveryKeys(own.notes, root).length === 0) {
       // A key can remove only younger keys, so a phrase that is added now cannot remove the present devices. If the
       // store takes no phrase, it is listed anyway, and a warning in the status says that it is not covered.
-      const isAdded = await people.cover(root);
+      const isAdded = await people.addPhraseTo(root);
       if (isAdded) lateTeams.push(teamName(root));
     }
     await listTeam(own, root, own.devices);

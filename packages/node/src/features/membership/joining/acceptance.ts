@@ -15,11 +15,11 @@ import { inviteId } from "@lattice/systemstore";
 import { sourceOf } from "../../../reach/address-book.ts";
 import type { Reach } from "../../../reach/reach.ts";
 import type { Newcomer } from "../people/enrolment.ts";
-import { askAdmins, type AskOptions, type Contacts, type Credentials } from "./ask-admins.ts";
+import { requestAdmission, type AskOptions, type Contacts, type Credentials } from "./request-admission.ts";
 import { inviteCredentials, phraseCredentials } from "./credentials.ts";
 import { followLink, otherMembers } from "./follow-link.ts";
 import type { JoinMethod, Link, Recovering } from "./join-method.ts";
-import { isKeeperIgnorant } from "./refusals.ts";
+import { isKeeperMissingData } from "./refusals.ts";
 
 /** The node that wants to join. */
 export interface Asker extends Pick<AskOptions, "self" | "clock" | "signal" | "sparesInvite" | "hasBackup"> {
@@ -76,17 +76,18 @@ function assertLeadsToRoot({ genesis, genesisHash }: Link): void {
     );
 }
 
-async function byLink({ token: link, isNew }: By<"link">, asker: Asker): Promise<Acceptance> {
+async function byLink({ token: link, isNewToStore }: By<"link">, asker: Asker): Promise<Acceptance> {
   const { dialler, book } = asker.reach;
-  const contact = await followLink(link, { ...asker, dialler, isNew });
+  const contact = await followLink(link, { ...asker, dialler, isNewToStore });
 
   // The link has proved to work, so its addresses are remembered for the members that have none yet. The scope normally
   // limits private and loopback addresses, so that no peer can make this node probe its own network. A link comes from
   // the user or their account, so "machine" accepts all.
   for (const { peer, addresses } of link.members)
     book.learn(peer, addresses, { reporter: asker.self, scope: "machine" });
-  // `isNew` says that another device of the person has only just admitted this node, so it has no earlier writes.
-  return { genesis: link.genesis, contact: contact.peer, wasMember: !isNew };
+  // `isNewToStore` says that another device of the person has only just admitted this node, so it has no earlier
+  // writes.
+  return { genesis: link.genesis, contact: contact.peer, wasMember: !isNewToStore };
 }
 
 async function byPhrase(link: Link, recovery: Recovering, asker: Asker): Promise<Acceptance> {
@@ -110,14 +111,14 @@ async function byPhrase(link: Link, recovery: Recovering, asker: Asker): Promise
 
     return await byPhrase({ ...link, members: otherKeepers }, recovery, asker).catch((later: unknown) => {
       // The first refusal says more than a keeper that is unreachable, or that lacks the store.
-      throw LatticeError.from(later).code === "unavailable" || isKeeperIgnorant(later) ? error : later;
+      throw LatticeError.from(later).code === "unavailable" || isKeeperMissingData(later) ? error : later;
     });
   }
 }
 
 async function askContacts(contacts: Contacts, credentials: Credentials, asker: Asker): Promise<Acceptance> {
   const { dialler, own, book } = asker.reach;
-  const { channel, grant } = await askAdmins(contacts, {
+  const { channel, grant } = await requestAdmission(contacts, {
     ...asker,
     nodeName: asker.newcomer.name,
     credentials,

@@ -15,7 +15,7 @@ import { tokenBody } from "@lattice/systemstore";
 const PREFIX = "latticeaccount2";
 
 /** The "2" in both prefixes is the version of the format, and stays. */
-export function linkOfTicket(token: string): string {
+export function accountLinkOf(token: string): string {
   return token.replace(/^lattice/, "latticeaccount");
 }
 
@@ -25,16 +25,16 @@ export function isAccountLink(text: string): boolean {
 }
 
 /** Throws `invalid-argument` if the text is not a link. */
-export function ticketOfLink(link: string): string {
+export function inviteOfAccountLink(link: string): string {
   const body = tokenBody(PREFIX, link);
   if (body !== undefined) return `lattice2${body}`;
-  const said = reason`this is not the link of an account, which starts with "latticeaccount2"; with an invite, ${advice("join-team", "join the team")}`;
-  throw new LatticeError("invalid-argument", coded("link-not-for-account", {}, said));
+  const message = reason`this is not the link of an account, which starts with "latticeaccount2"; with an invite, ${advice("join-team", "join the team")}`;
+  throw new LatticeError("invalid-argument", coded("link-not-for-account", {}, message));
 }
 
 /** For calls that expect the invite or the link of a team. Throws `invalid-argument`. */
 export function assertNoAccountLink(text: string): void {
   if (!isAccountLink(text)) return;
-  const said = reason`this link adds a device to somebody's account: if that is yours, ${advice("join-account", "join the account")}`;
-  throw new LatticeError("invalid-argument", coded("link-for-account", {}, said));
+  const message = reason`this link adds a device to somebody's account: if that is yours, ${advice("join-account", "join the account")}`;
+  throw new LatticeError("invalid-argument", coded("link-for-account", {}, message));
 }

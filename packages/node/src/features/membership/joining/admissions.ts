@@ -24,8 +24,8 @@ import { changesMembers } from "@lattice/kernel/internal";
 import type { Transport } from "@lattice/net";
 import { JOIN_PROTOCOL, type SessionExtension, type SessionPort } from "@lattice/sync";
 import { encodeStoreLink, Role } from "@lattice/systemstore";
-import { bindRetiredPhrases } from "../people/bind-phrases.ts";
-import { hasDeletedAccount } from "../people/has-gone-alone.ts";
+import { revokeRetiredPhrases } from "../people/revoke-retired-phrases.ts";
+import { hasDeletedAccount } from "../people/former-keys.ts";
 import { answerJoins, type AnswerPorts } from "./answer-joins.ts";
 import { createInvite } from "./create-invite.ts";
 import type { MadeInvite, NewInvite } from "../people/invite-types.ts";
@@ -88,12 +88,12 @@ export class Admissions implements NodeFeature {
   async invite(store: Store, invite: NewInvite): Promise<MadeInvite> {
     const { transport, reach, features, random } = this.#options;
     // Any later removal ends an invite for a group, or the removed member could return with it. Nodes revoke replaced
-    // recovery phrases by themselves, and that counts as a removal. So `bindRetiredPhrases` does it before the invite
+    // recovery phrases by themselves, and that counts as a removal. So `revokeRetiredPhrases` does it before the invite
     // exists. It is skipped if this node may not write unasked now, and in a child store, for which `createInvite`
     // throws.
     const isForGroup = (invite.uses ?? 1) > 1;
     if (isForGroup && store.parent === undefined && !store.gate.check("automatic-write"))
-      await bindRetiredPhrases(store, random);
+      await revokeRetiredPhrases(store, random);
 
     return await createInvite(store, invite, {
       ...this.#options,

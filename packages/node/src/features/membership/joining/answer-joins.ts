@@ -57,7 +57,7 @@ export function answerJoins(
         // This is called only for a newcomer that is in, so the store exists.
         peers: () => reach.addressList(store!),
         // Only an admin can let a former member back in. Admins see the noted request as a warning.
-        onAsksBack: (root, key) => readmissionRequests.note(root, key),
+        onReadmissionRequest: (root, key) => readmissionRequests.note(root, key),
         isOut: (root) =>
           departures.stateOf(root)?.kind === "leaving" || departures.whyOut(root) !== undefined,
         isShutOutByOthers: (root) => departures.isShutOutByOthers(root),

@@ -28,7 +28,7 @@ import { assertMigrated } from "../people/migration/assert-migrated.ts";
 import { ownActor } from "../people/actor.ts";
 import { inviteStep } from "../people/key-invites.ts";
 import type { People } from "../people/people.ts";
-import { oneOf } from "../people/role-words.ts";
+import { roleWithArticle } from "../people/role-words.ts";
 import type { MadeInvite, NewInvite } from "../people/invite-types.ts";
 
 interface InvitePorts {
@@ -147,6 +147,6 @@ function assertMayInvite(store: Store, role: Role): void {
   if (!roster.canGrant(author, role))
     throw new LatticeError(
       "permission-denied",
-      `${oneOf(roster.roleOf(author))} cannot invite ${oneOf(role)}`,
+      `${roleWithArticle(roster.roleOf(author))} cannot invite ${roleWithArticle(role)}`,
     );
 }

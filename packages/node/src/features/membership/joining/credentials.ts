@@ -20,10 +20,10 @@ import {
   verifyConsent,
   type InviteToken,
 } from "@lattice/systemstore";
-import { boxTag } from "../people/boxes.ts";
+import { boxTag } from "../people/recovery-keys.ts";
 import type { Newcomer } from "../people/enrolment.ts";
 import { keysOfPhrase, openBox } from "../people/phrase/phrase.ts";
-import type { Credentials } from "./ask-admins.ts";
+import type { Credentials } from "./request-admission.ts";
 import type { Recovering } from "./join-method.ts";
 import { enrolByRecoveryKey, enrolByTicket, type Offer } from "./sign-enrolment.ts";
 
@@ -70,7 +70,7 @@ function enrolWithInvite(token: InviteToken, offer: Offer, newcomer: Newcomer): 
  * sees the phrase. Throws `invalid-argument` if the phrase is mistyped.
  *
  * An invite's token states the role, but a phrase does not, so the offered role cannot be checked here. If it is too
- * low, `arriveAsPerson` raises it after the first sync.
+ * low, `reconcilePerson` raises it after the first sync.
  */
 export function phraseCredentials(
   { phrase, heads }: Recovering,

@@ -13,7 +13,7 @@ import { LINK_HEADS_MAX } from "@lattice/systemstore";
 import { assertMayDateChain, chainEndOf, ingestChain } from "../people/key-chain.ts";
 import type { JoinAttempt } from "./join-attempt.ts";
 import { refusal } from "./refusals.ts";
-import { isWholeEnrolment } from "./whole-enrolment.ts";
+import { isValidEnrolment } from "./valid-enrolment.ts";
 
 const NOTHING = new Uint8Array(0);
 
@@ -33,7 +33,7 @@ export async function enrolNewcomer(
   const intentions = request.enrolment?.intentions;
   if (intentions === undefined) return offerOf(attempt, key, consent);
 
-  if (!isWholeEnrolment(store, intentions, { key, person: consent.person, peer, nowMs: clock.now() }))
+  if (!isValidEnrolment(store, intentions, { key, person: consent.person, peer, nowMs: clock.now() }))
     throw refusal("enrolment");
   // Only a *keeper*, a server that stores a team's encrypted writes, has this check of its quota and rate limits. The
   // check also counts the enrolment against those limits, so it comes after the check of validity.

@@ -34,7 +34,7 @@ export interface FollowOptions {
   readonly clock: Clock;
   readonly signal: AbortSignal | undefined;
   /** Another device of this node's person has just admitted it, or is about to. So a refusal may not last. */
-  readonly isNew?: boolean | undefined;
+  readonly isNewToStore?: boolean | undefined;
 }
 
 /**
@@ -43,7 +43,7 @@ export interface FollowOptions {
  */
 export async function followLink(
   link: StoreLink & { genesisHash: Hash },
-  { self, dialler, clock, signal, isNew }: FollowOptions,
+  { self, dialler, clock, signal, isNewToStore }: FollowOptions,
 ): Promise<Named> {
   const members = otherMembers(link, self);
   // A member leaves `stillAsked` when this node gives it up. It stays in `refusing` from its first refusal on.
@@ -51,7 +51,8 @@ export async function followLink(
   const refusing = new Set<Named>();
   // A new device keeps asking a member that has refused it, for as long as another one has not answered. A dial to a
   // dead member takes long, and the admission may arrive meanwhile.
-  const isRefusalFinal = (): boolean => isNew !== true || [...stillAsked].every((each) => refusing.has(each));
+  const isRefusalFinal = (): boolean =>
+    isNewToStore !== true || [...stillAsked].every((each) => refusing.has(each));
 
   const ask = async (member: Named, over: AbortSignal): Promise<Named> => {
     // If the member cannot be dialled directly, any other one in the link may relay the connection.

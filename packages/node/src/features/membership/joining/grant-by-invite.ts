@@ -21,16 +21,16 @@ import { KeyKind, type InviteState, type SystemState } from "@lattice/systemstor
 import { NODE_NAME_CHARS_MAX } from "../../../limits.ts";
 import { conditionOf, type InviteCondition } from "../../../stores/invite-condition.ts";
 import { ownActor } from "../people/actor.ts";
-import { recoveryKeysWith, recoveryOf, type Recovery } from "../people/boxes.ts";
+import { recoveryKeysWith, recoveryOf, type Recovery } from "../people/recovery-keys.ts";
 import { grantStep, isUnconfirmed, presentKeys } from "../people/grants.ts";
 import {
-  hasGoneAlone,
-  hasLeft,
-  hasLeftOn,
-  isBinding,
+  isOutIndividually,
+  hasPersonLeft,
+  hasPersonLeftOn,
+  finalizesStepDown,
   keysToReadmit,
-  mayAskBack,
-} from "../people/has-gone-alone.ts";
+  mayRequestReadmission,
+} from "../people/former-keys.ts";
 import { consentOfInvite, isForDevice } from "../people/key-invites.ts";
 import { formerPhraseWith, readmissionOf } from "../people/readmissions.ts";
 import { enrolNewcomer } from "./enrol-newcomer.ts";
@@ -78,7 +78,7 @@ export async function grantByInvite(
   } else if (system.isFormerMember(peer)) {
     // Only an admin can lift a revocation. "former" tells the peer to ask for the readmission of its person. If it
     // may not do that, "rank" tells it to try again when the inviter is online.
-    throw mayAskBack(system, peer) ? askForReadmission(attempt, peer) : refusal("rank");
+    throw mayRequestReadmission(system, peer) ? askForReadmission(attempt, peer) : refusal("rank");
   }
   // Otherwise the peer is a member already, and only an admin could raise its role.
   return undefined;
@@ -111,7 +111,8 @@ function needsInvite(attempt: JoinAttempt, invite: InviteState): boolean {
   // refused. The admins are asked instead if the person has left by their own will, or if the peer was their last
   // device and has stepped down.
   if (system.isFormerMember(peer) && (hasUsedIt || isRevokedSince(system, invite, peer))) {
-    const isOwnWill = hasLeft(system, peer) || (hasGoneAlone(system, peer) && mayAskBack(system, peer));
+    const isOwnWill =
+      hasPersonLeft(system, peer) || (isOutIndividually(system, peer) && mayRequestReadmission(system, peer));
     throw isOwnWill ? askForReadmission(attempt, peer) : refusal("stale");
   }
   if (hasUsedIt) return false;
@@ -123,8 +124,8 @@ function needsInvite(attempt: JoinAttempt, invite: InviteState): boolean {
 
   // Many people have seen an invite for a group. So it readmits only a person who has left, and only on the device with
   // which they left. Any other device of theirs may be stolen.
-  if (isForGroup && system.admissionOf(peer) !== undefined && !hasLeftOn(system, peer))
-    throw mayAskBack(system, peer) ? askForReadmission(attempt, peer) : refusal("loneDevice");
+  if (isForGroup && system.admissionOf(peer) !== undefined && !hasPersonLeftOn(system, peer))
+    throw mayRequestReadmission(system, peer) ? askForReadmission(attempt, peer) : refusal("loneDevice");
   return true;
 }
 
@@ -191,7 +192,7 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
 function returnsAlone(attempt: JoinAttempt, returningKeys: readonly PubKey[]): boolean {
   const { store, peer, request } = attempt;
   const { system } = store;
-  if (!mayAskBack(system, peer)) return true;
+  if (!mayRequestReadmission(system, peer)) return true;
 
   const phrases = system
     .keysOf(peer)
@@ -199,7 +200,7 @@ function returnsAlone(attempt: JoinAttempt, returningKeys: readonly PubKey[]): b
     .flatMap((key) => recoveryOf(system, key) ?? []);
   const returning = phrases.filter(({ key }) => returningKeys.some((each) => equalBytes(each, key)));
   const isShown = ({ tag }: Recovery): boolean => equalBytes(tag, request.phraseTag ?? NOTHING);
-  const isOutWithPerson = !hasGoneAlone(system, peer) && presentKeys(system, peer).length === 0;
+  const isOutWithPerson = !isOutIndividually(system, peer) && presentKeys(system, peer).length === 0;
 
   const needsAdmin = !isOutWithPerson || !returning.every(isShown);
   if (needsAdmin && phrases.some(isShown)) throw askForReadmission(attempt, peer);
@@ -214,7 +215,7 @@ function isRevokedSince(system: SystemState, { key }: InviteState, member: PubKe
   const revocations = system.standingOf(member)?.terms.flatMap((term) => term.revocations) ?? [];
   // A *binding* is a revocation that nodes write by themselves to make the step down of a phrase final. It can come at
   // any later time, so its date says nothing. The step down itself is in this list too.
-  const ids = revocations.filter((each) => !isBinding(system, member, each)).map(({ id }) => id);
+  const ids = revocations.filter((each) => !finalizesStepDown(system, member, each)).map(({ id }) => id);
   if (ids.length === 0) return false;
 
   const madeId = system.admissionOf(key as PubKey);
@@ -226,7 +227,7 @@ function isRevokedSince(system: SystemState, { key }: InviteState, member: PubKe
 /**
  * Notes for the admins that a former member asks to come back, and returns the refusal that tells it to wait for one.
  */
-function askForReadmission({ store, onAsksBack }: JoinAttempt, former: PubKey): LatticeError {
-  onAsksBack?.(store, former);
+function askForReadmission({ store, onReadmissionRequest }: JoinAttempt, former: PubKey): LatticeError {
+  onReadmissionRequest?.(store, former);
   return refusal("former");
 }

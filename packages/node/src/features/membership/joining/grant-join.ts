@@ -16,8 +16,8 @@ import type { JoinGrant } from "@lattice/sync";
 import { verifyInviteProof, type InviteState } from "@lattice/systemstore";
 import { isSamePerson } from "../members/key-checks.ts";
 import { claimedBoxes } from "../passkeys/stored-boxes.ts";
-import { recoveryKeysWith, type Recovery } from "../people/boxes.ts";
-import { hasLeft } from "../people/has-gone-alone.ts";
+import { recoveryKeysWith, type Recovery } from "../people/recovery-keys.ts";
+import { hasPersonLeft } from "../people/former-keys.ts";
 import { formerPhraseWith } from "../people/readmissions.ts";
 import { enrolNewcomer } from "./enrol-newcomer.ts";
 import { grantByInvite } from "./grant-by-invite.ts";
@@ -88,7 +88,7 @@ function assertNoOldInvite({ store: { system }, request: { proof, secret }, peer
   const id = proof?.secretHash ?? sha256(secret);
   const invite = system.invites().find(({ secretHash }) => equalBytes(secretHash, id));
   if (invite === undefined || (invite.key && system.isTicket(invite.key as PubKey))) return;
-  const isRemoved = system.isFormerMember(peer) && !hasLeft(system, peer);
+  const isRemoved = system.isFormerMember(peer) && !hasPersonLeft(system, peer);
   // "stale" tells the invite's own user that it was removed. Anybody else hears that the invite is withdrawn.
   throw refusal(isRemoved && equalBytes(invite.usedBy, peer) ? "stale" : "withdrawn");
 }

@@ -20,7 +20,7 @@ import {
   type SystemState,
 } from "@lattice/systemstore";
 import { readmissionOf } from "../people/readmissions.ts";
-import { oneOf } from "../people/role-words.ts";
+import { roleWithArticle } from "../people/role-words.ts";
 
 export interface SecondUse {
   readonly member: PubKey;
@@ -88,8 +88,8 @@ export function whyInviteAdmitsNobody(
 
   const member = `this is the member "${system.memberName(author) || shortForm(author)}" already`;
   return isUser
-    ? `${member}, now ${oneOf(role)}: the invite is used up, and admitted nobody new`
-    : `${member}, ${oneOf(role)}: the invite was not used`;
+    ? `${member}, now ${roleWithArticle(role)}: the invite is used up, and admitted nobody new`
+    : `${member}, ${roleWithArticle(role)}: the invite was not used`;
 }
 
 /** Whether the log has the invite. A node gets nothing after its removal, so it lacks any invite that is later. */

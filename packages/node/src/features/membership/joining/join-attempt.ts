@@ -34,7 +34,7 @@ export interface GrantPorts {
    * Is called when a former member is refused because an admin must first *readmit* it, that is, give it a role again.
    * The node then shows the request to its user.
    */
-  readonly onAsksBack?: ((root: Store, key: PubKey) => void) | undefined;
+  readonly onReadmissionRequest?: ((root: Store, key: PubKey) => void) | undefined;
   /** Whether this node is leaving the store, has left it, or was removed from it. */
   readonly isOut?: ((root: Store) => boolean) | undefined;
   /** Whether a keeper or another person refuses this node as removed, and was reachable at the last attempt. */

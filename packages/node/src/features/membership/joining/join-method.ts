@@ -51,9 +51,9 @@ export interface JoinChoices {
    *
    * With an invite, the default is true. An account passes false when it repeats an invite for a former member.
    */
-  readonly isNew?: boolean | undefined;
+  readonly isNewToStore?: boolean | undefined;
   /** With a phrase: turns `makesRoom` off. An account removes unused devices itself, in all its teams together. */
-  readonly sparesDevices?: boolean | undefined;
+  readonly keepsUnusedDevices?: boolean | undefined;
   /**
    * Is called if the keeper says that it may have lost writes. The last `JoinStep` has that warning too, but an account
    * that joins many stores collects them here, to show each once.
@@ -66,10 +66,10 @@ export type Link = StoreLink & { readonly genesisHash: Hash };
 export type JoinMethod =
   | ({ readonly kind: "invite" } & Invited)
   /**
-   * A member finds its store again. With `isNew`, this node has never written there: another device of its person has
-   * only just admitted it, or is about to.
+   * A member finds its store again. With `isNewToStore`, this node has never written there: another device of its
+   * person has only just admitted it, or is about to.
    */
-  | { readonly kind: "link"; readonly token: Link; readonly isNew: boolean }
+  | { readonly kind: "link"; readonly token: Link; readonly isNewToStore: boolean }
   | ({ readonly kind: "recovery"; readonly token: Link } & Recovering)
   /**
    * The second attempt after an `invite`, if the store has readmitted this node's person. The phrase admits this node,
@@ -114,8 +114,8 @@ export function readToken(text: string, { phrase }: JoinChoices, ports: TokenPor
   assertTicket(token, ports);
   assertNotOwnInvite(token, ports);
   if (phrase !== undefined) {
-    const said = reason`a recovery phrase needs a link, and this is an invite: ask any member to ${advice("make-link", "make a link")}`;
-    throw new LatticeError("invalid-argument", coded("link-needed", {}, said));
+    const message = reason`a recovery phrase needs a link, and this is an invite: ask any member to ${advice("make-link", "make a link")}`;
+    throw new LatticeError("invalid-argument", coded("link-needed", {}, message));
   }
   return token;
 }
@@ -128,18 +128,18 @@ export function genesisOfInvite(text: string): Hash {
 
 export function methodOf(
   token: InviteToken | Link,
-  { phrase, force, isNew, sparesDevices }: JoinChoices,
+  { phrase, force, isNewToStore, keepsUnusedDevices }: JoinChoices,
 ): JoinMethod {
-  const makesRoom = sparesDevices !== true;
+  const makesRoom = keepsUnusedDevices !== true;
   if (isInvite(token)) {
-    const mayEnrol = isNew !== false;
+    const mayEnrol = isNewToStore !== false;
     // `readToken` refuses a caller's phrase with an invite. Only the join's second attempt passes one, from
     // `ownPhrase`. An invite has no `heads`.
     if (phrase === undefined) return { kind: "invite", token, mayEnrol };
     return { kind: "recovery-by-invite", token, mayEnrol, phrase, heads: [], makesRoom };
   }
 
-  if (phrase === undefined) return { kind: "link", token, isNew: isNew === true };
+  if (phrase === undefined) return { kind: "link", token, isNewToStore: isNewToStore === true };
   const heads = force === true ? [] : (token.heads ?? []);
   return { kind: "recovery", token, phrase, heads: heads as IntentionId[], makesRoom };
 }

@@ -32,9 +32,9 @@ import { waitAtMost } from "@lattice/model/internal/waiting";
 import { faultReason } from "@lattice/sync";
 import type { InviteToken, StoreLink } from "@lattice/systemstore";
 import { seekAcceptance, type Acceptance, type Asker } from "./acceptance.ts";
-import { arriveAsPerson } from "./arrive.ts";
+import { reconcilePerson } from "./reconcile-person.ts";
 import { LACKS_HEADS } from "./credentials.ts";
-import { boxTag, recoveryKeysWith } from "../people/boxes.ts";
+import { boxTag, recoveryKeysWith } from "../people/recovery-keys.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import { formerPhraseWith } from "../people/readmissions.ts";
 import { recoverFromCopy } from "../people/recover-from-copy.ts";
@@ -50,7 +50,7 @@ import {
   type JoinChoices,
   type Recovering,
 } from "./join-method.ts";
-import { isKeeperIgnorant, namesFormerMember } from "./refusals.ts";
+import { isKeeperMissingData, isFormerMemberRefusal } from "./refusals.ts";
 import { FIRST_SYNC_PROGRESS_MS } from "../../../limits.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import { syncWithPeer } from "../../../sessions/peer-sync.ts";
@@ -206,9 +206,9 @@ async function ask(join: Join): Promise<In<"accepted" | "alone">> {
     const isUnanswered = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
     // The data in a backup stays its owner's after a removal. Members refuse the next sync, and this node then knows
     // that it is out.
-    const isOutSinceBackup = hasBackup && namesFormerMember(error) && hasHeads(found.store!, method);
+    const isOutSinceBackup = hasBackup && isFormerMemberRefusal(error) && hasHeads(found.store!, method);
     // A backup is needed most if the keeper has lost the store.
-    const isAlone = isUnanswered || isKeeperIgnorant(error) || isOutSinceBackup;
+    const isAlone = isUnanswered || isKeeperMissingData(error) || isOutSinceBackup;
     if (entry?.store === undefined || !isAlone) throw error;
     return { kind: "alone", copy: { ...entry, store: entry.store }, recovery: method, error };
   }
@@ -346,7 +346,7 @@ async function arrive({ copy, warnings }: In<"arriving">, join: Join): Promise<I
   const { store } = copy;
   const recovery = asRecovery(method);
   const isInvited = isInvite(method.token);
-  const caveats = await arriveAsPerson(store, { people, clock, phrase: recovery?.phrase, isInvited });
+  const caveats = await reconcilePerson(store, { people, clock, phrase: recovery?.phrase, isInvited });
 
   let removedDevices: Reason[] = [];
   if (recovery?.makesRoom === true)
@@ -362,7 +362,7 @@ async function arrive({ copy, warnings }: In<"arriving">, join: Join): Promise<I
 /** A keeper must not see names, so a newcomer to an encrypted store names itself when it has the keys. */
 function newcomerFor(token: InviteToken | StoreLink, { people, nodeName: name }: JoinOptions): Newcomer {
   const { isEncrypted } = isInvite(token) ? token : typeOfRow(parseOffered(token.genesis).ops.storeType);
-  return { ...people.newcomer, name, ...(isEncrypted && { name: "", personName: "" }) };
+  return { ...people.profile, name, ...(isEncrypted && { name: "", personName: "" }) };
 }
 
 /** Opens this node's copy of the store, and creates it from the genesis if there is none. */

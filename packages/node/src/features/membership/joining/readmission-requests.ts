@@ -27,7 +27,7 @@ import { checkShape, type SessionExtension, type SessionPort } from "@lattice/sy
 import { ASKS_BACK_MS, ASKS_BACK_SAVE_MS } from "../../../limits.ts";
 import type { Inventory, ReturnRequest } from "../../../stores/inventory.ts";
 import { isSamePerson } from "../members/key-checks.ts";
-import { mayAskBack } from "../people/has-gone-alone.ts";
+import { mayRequestReadmission } from "../people/former-keys.ts";
 import { grantCountOf } from "../people/readmissions.ts";
 
 export class ReadmissionRequests {
@@ -90,7 +90,8 @@ export class ReadmissionRequests {
   #receive(root: Store, { member, grantCount, ageMs }: sync.AsksBack): void {
     checkShape("asksBack", member.length === PUBKEY_BYTES);
     const request = { key: member.slice() as PubKey, atMs: this.#clock.now() - ageMs, grantCount };
-    if (this.#isOpen(root, request) && mayAskBack(root.system, request.key)) this.#keep(root, request);
+    if (this.#isOpen(root, request) && mayRequestReadmission(root.system, request.key))
+      this.#keep(root, request);
   }
 
   /** A device repeats its request, and each session passes it on again, so only some of them cost a write. */

@@ -125,9 +125,10 @@ export function explainRefusal(error: unknown, shown: "invite" | "phrase", self:
   const hasProblem = codeIn(reasonOf(error)) !== undefined;
   if (!isRefusal || hasProblem) return error;
 
-  const said = { text, advice: adviceIn(text) };
+  const received = { text, advice: adviceIn(text) };
   // These two error codes are specific enough, so they get no problem.
-  if (code === "invite-used" || code === "invite-expired") return new LatticeError(code, said, { details });
+  if (code === "invite-used" || code === "invite-expired")
+    return new LatticeError(code, received, { details });
 
   const [name, entry] =
     Object.entries(REFUSALS).find(([key, each]) => key === details["refusal"] || each.text === text) ?? [];
@@ -147,7 +148,7 @@ export function explainRefusal(error: unknown, shown: "invite" | "phrase", self:
   // too. A text that the table lacks means that the member does not know what it was shown.
   const cause = known ? "withdrawn" : `unknown-${shown}`;
   const why =
-    problem === INVALID && cause === "unknown-phrase" ? reason`${said}; ${IF_PHRASE_IS_RIGHT}` : said;
+    problem === INVALID && cause === "unknown-phrase" ? reason`${received}; ${IF_PHRASE_IS_RIGHT}` : received;
   return new LatticeError(code, coded(problem, problem === INVALID ? { cause } : {}, why), { details });
 }
 
@@ -162,13 +163,13 @@ function phraseLiftsNoRemoval(self: PubKey): Reason {
  * Whether a keeper has refused because it does not have the store, or may have lost a part. Such a refusal does not
  * show that the phrase is wrong.
  */
-export function isKeeperIgnorant(error: unknown): boolean {
+export function isKeeperMissingData(error: unknown): boolean {
   const lacksStore = LatticeError.from(error).details["refusal"] === "unknownStore";
   return lacksStore || codeIn(reasonOf(error))?.code === "keeper-restored";
 }
 
 /** Whether a team has refused a phrase because its whole person has left or was removed. */
-export function namesFormerMember(error: unknown): boolean {
+export function isFormerMemberRefusal(error: unknown): boolean {
   return codeIn(reasonOf(error))?.code === "awaiting-admin";
 }
 

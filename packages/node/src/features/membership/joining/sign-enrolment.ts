@@ -20,7 +20,7 @@ import {
 } from "@lattice/model";
 import type { sync } from "@lattice/proto";
 import { signUse } from "@lattice/systemstore";
-import { admission, naming, recoveryAdmission, type Newcomer, type Seat } from "../people/enrolment.ts";
+import { admission, naming, recoveryAdmission, type Newcomer, type Placement } from "../people/enrolment.ts";
 import { signChain, systemStep, type Step } from "../people/key-chain.ts";
 import { newRecoveryKey } from "../people/phrase/phrase.ts";
 
@@ -38,33 +38,33 @@ export type Offer = sync.Enrol & { readonly genesisId: IntentionId };
  */
 export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer): Offered[] {
   const { signer: device, name, phraseKey, random } = newcomer;
-  const seat = seatOf(offer);
+  const placement = placementOf(offer);
   const end = offer.end!;
-  const storeId = storeIdOf(seat.genesisHash);
+  const storeId = storeIdOf(placement.genesisHash);
   /** The admitted key signs its admission too, so that no other holder of the ticket can change or replay it. */
   const useTicket = (member: Signer, { op }: Step): Offered[] => {
-    const place = { genesisHash: seat.genesisHash, ticket: ticket.publicKey, timestamp: end.timestamp };
+    const place = { genesisHash: placement.genesisHash, ticket: ticket.publicKey, timestamp: end.timestamp };
     assert(op.oneofKind === "system" && op.system.op.oneofKind === "admit", "a ticket signs only admissions");
     const step = systemStep({ oneofKind: "admit", admit: signUse(member, op.system.op.admit, place) });
     return signChain(ticket, [step], { storeId, end });
   };
 
   // If the ticket adds a device to an existing person, that person gets no new recovery key.
-  if (!foundsPerson(ticket, seat)) return useTicket(device, admission(device, seat, { name }));
+  if (!foundsPerson(ticket, placement)) return useTicket(device, admission(device, placement, { name }));
 
   // The id of a new person is its first key. Without a phrase, that is the device.
   if (phraseKey === undefined)
-    return useTicket(device, admission(device, { ...seat, person: device.publicKey }, { name }));
+    return useTicket(device, admission(device, { ...placement, person: device.publicKey }, { name }));
 
   const recovery = newRecoveryKey(phraseKey, random);
-  const ownSeat = { ...seat, person: recovery.signer.publicKey };
-  const use = useTicket(recovery.signer, recoveryAdmission(recovery, ownSeat, phraseKey));
+  const ownPlacement = { ...placement, person: recovery.signer.publicKey };
+  const use = useTicket(recovery.signer, recoveryAdmission(recovery, ownPlacement, phraseKey));
 
   // The recovery key begins a chain of its own, at the genesis. Its ops count only after its admission, so the chain
   // *cites* the use, which means that it names the use as a parent. It is dated one tick of the clock later.
   const { id: useId } = decodeIntention(use[0]!.body) as Intention;
   const start = { prev: offer.genesisId, prevSeq: 0, grants: [useId], timestamp: end.timestamp + 1n };
-  const steps = [admission(device, ownSeat, { name }), ...naming(newcomer.personName)];
+  const steps = [admission(device, ownPlacement, { name }), ...naming(newcomer.personName)];
   return [...use, ...signChain(recovery.signer, steps, { storeId, end: start })];
 }
 
@@ -77,25 +77,28 @@ export function enrolByRecoveryKey(
   offer: Offer & { readonly heads: readonly Uint8Array[] },
   { signer: device, name }: Newcomer,
 ): Offered[] {
-  const seat = seatOf(offer);
+  const placement = placementOf(offer);
   const end = offer.end!;
   const cites = offer.heads as IntentionId[];
   // If the device was a member before, `after` names its earlier removals, which this admission undoes.
   const { after } = offer;
-  const step = { ...admission(device, seat, { name, ...(after.length > 0 && { after }) }), cites };
+  const step = { ...admission(device, placement, { name, ...(after.length > 0 && { after }) }), cites };
 
   // An intention must be dated after all that it cites.
   let { timestamp } = end;
   for (const id of cites) if (idTimestamp(id) >= timestamp) timestamp = idTimestamp(id) + 1n;
-  return signChain(recovery, [step], { storeId: storeIdOf(seat.genesisHash), end: { ...end, timestamp } });
+  return signChain(recovery, [step], {
+    storeId: storeIdOf(placement.genesisHash),
+    end: { ...end, timestamp },
+  });
 }
 
 /** An invite for a new person has its own key as the person. An invite for a device has the person of its maker. */
-function foundsPerson(invite: Signer, { person }: Seat): boolean {
+function foundsPerson(invite: Signer, { person }: Placement): boolean {
   return equalBytes(person, invite.publicKey);
 }
 
-/** A *seat* is what an admitted key gets: a role, in a person, in a store. */
-function seatOf({ genesisId, person, role }: Offer): Seat {
+/** A *placement* is what an admitted key gets: a role, in a person, in a store. */
+function placementOf({ genesisId, person, role }: Offer): Placement {
   return { genesisHash: idHash(genesisId), person, role };
 }

@@ -29,7 +29,7 @@ import type { CopyGuard } from "../../copies/custody/copy-guard.ts";
 import { risksText } from "../../copies/custody/risk.ts";
 import type { LifecycleStatus } from "../../../stores/children/child-stores.ts";
 import type { StoreRow } from "../../../stores/inventory.ts";
-import { oneOf } from "../people/role-words.ts";
+import { roleWithArticle } from "../people/role-words.ts";
 import { cutCreation, type CutCreation } from "../members/cut-creation.ts";
 import type { Membership } from "../../../stores/membership.ts";
 import type { Holdings } from "../../copies/receipts/holdings.ts";
@@ -347,6 +347,6 @@ function assertMaySet({ roster, author }: Store, status: LifecycleStatus): void 
   const who = needsOwner ? "an owner" : "an admin or an owner";
   throw new LatticeError(
     "permission-denied",
-    `${oneOf(roster.roleOf(author))} cannot ${verb} a store: ask ${who}`,
+    `${roleWithArticle(roster.roleOf(author))} cannot ${verb} a store: ask ${who}`,
   );
 }

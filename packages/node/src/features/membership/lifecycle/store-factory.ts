@@ -57,7 +57,7 @@ export interface StoreFactoryOptions {
   readonly drafts: Drafts;
   readonly listings: Listings;
   readonly name: NodeName;
-  readonly people: { readonly newcomer: Newcomer };
+  readonly people: { readonly profile: Newcomer };
   readonly encryption: {
     /** Returns the encrypted form of a store type. */
     typeOf(plain: StoreType): StoreType;
@@ -112,8 +112,8 @@ export class StoreFactory {
 
     const genesis = this.#deriveChild({ name, type: typeName, parent, windowMs });
     const isListed = (): boolean => parent.system.child(genesis.hash) !== undefined;
-    const isNew = !isListed();
-    if (isNew) {
+    const isCreating = !isListed();
+    if (isCreating) {
       assertAdmin(parent, "create a child store");
       const submitted = await parent.submitSystem(childAddOf(genesis, name));
       // If another call was first, this op has no effect, which is fine.
@@ -127,10 +127,10 @@ export class StoreFactory {
     // A derived genesis keeps the first schema of its type, so that a newer one does not change the id. So its creator
     // *raises* the store to the present versions afterwards, unless writes are blocked.
     const { store } = entry;
-    if (isNew && store !== undefined && !store.gate.check("system-write"))
+    if (isCreating && store !== undefined && !store.gate.check("system-write"))
       await Promise.all([raiseToNewest(store), raiseVersion(store, parent)]);
     // On `onCreated`, the features assume that the store has no earlier writes, and write without waiting for a sync.
-    if (isNew && store !== undefined) await features.emit("onCreated", store);
+    if (isCreating && store !== undefined) await features.emit("onCreated", store);
     return entry;
   }
 
@@ -225,7 +225,7 @@ export class StoreFactory {
     const fields = { type, hlc, random, parent: parent?.genesisHash, windowMs, schema };
 
     // `newcomer` is what this node tells a new store about itself. `phraseKey` is the public key of its phrase.
-    const { phraseKey, ...founder } = people.newcomer;
+    const { phraseKey, ...founder } = people.profile;
     if (parent !== undefined || phraseKey === undefined)
       return { genesis: createGenesis({ ...fields, signer }) };
     // An encrypted root has no key yet, and must not have names in plain text.

@@ -17,7 +17,7 @@ import type { Lifecycle } from "../lifecycle/lifecycle.ts";
 import type { Departures } from "../members/departures.ts";
 import { includesBytes } from "../members/key-checks.ts";
 import type { People } from "../people/people.ts";
-import { recoveryKeysFor } from "../people/phrases.ts";
+import { recoveryKeysFor } from "../people/add-phrase.ts";
 
 interface SoleKeysPorts {
   readonly self: PubKey;
@@ -69,7 +69,7 @@ export class SoleKeys implements NodeFeature {
   unsavedKeys(root: Store): readonly PubKey[] {
     const { account, people } = this.#ports;
     // `newcomer` is what this node tells a store about itself. Its `phraseKey` is the public key of the node's phrase.
-    const phraseKey = account.unsavedPhrase === undefined ? undefined : people.newcomer.phraseKey;
+    const phraseKey = account.unsavedPhrase === undefined ? undefined : people.phraseKey;
     return phraseKey === undefined ? [] : recoveryKeysFor(root, phraseKey);
   }
 

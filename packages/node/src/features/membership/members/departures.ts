@@ -307,14 +307,14 @@ export class Departures implements NodeFeature {
 
   /** Whether this node has left a root store, or believes that it was removed. That lasts over a restart. */
   isOutside(root: Store): boolean {
-    return this.isOutsideAfresh(root) || this.whyOut(root) !== undefined;
+    return this.isConfirmedOutside(root) || this.whyOut(root) !== undefined;
   }
 
   /**
    * Like `isOutside`, but a refusal must be a peer's latest answer. A saved one may be a lie, or out of date. So it is
    * no reason to skip work that a member would have to do.
    */
-  isOutsideAfresh(root: Store): boolean {
+  isConfirmedOutside(root: Store): boolean {
     const isLeft = this.#leaving(root)?.leftMs !== undefined;
     return isLeft || root.system.isFormerMember(root.author) || this.#claims.isShutOut(root);
   }

@@ -27,8 +27,8 @@ import type { weaver } from "@lattice/proto";
 import { mayEndGrant, Role, type SystemState } from "@lattice/systemstore";
 import { ownActor } from "../people/actor.ts";
 import { isUnconfirmed } from "../people/grants.ts";
-import { keysToReadmit } from "../people/has-gone-alone.ts";
-import { closingThatKeeps, cutUseOf, lacksOwnClosing } from "../people/tickets.ts";
+import { keysToReadmit } from "../people/former-keys.ts";
+import { closingThatKeeps, cutUseOf, lacksOwnClosing } from "../people/ticket-closing.ts";
 import { grantsOf, includesBytes, isAdminOf, isInvite } from "./key-checks.ts";
 import { grantRole, isOwnPerson, roleOfPerson, type RoleOutcome } from "./role-steps.ts";
 

@@ -8,7 +8,7 @@
 import { assertOutranks, type Store } from "@lattice/kernel";
 import { advice, assert, coded, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import type { Membership } from "../../../stores/membership.ts";
-import { COPY_WITHOUT, turnToSeniors } from "../people/rank/seniors.ts";
+import { COPY_WITHOUT, askSeniorsAdvice } from "../people/rank/seniors.ts";
 import { judgeRank, obstacleOf, type Obstacle, type Revoking } from "./rules/rank.ts";
 
 const EARLIER_PHRASE = advice("give-earlier-phrase", "your earlier phrase");
@@ -36,7 +36,7 @@ export function revocableTargets(
   const name = membership.labelOf(root, target);
   // This advises a device or person that outranks the target, such as "use laptop, or ask Ann". Without one, the only
   // remedy is a copy of the store without the target.
-  const seniors = turnToSeniors(root, [target]);
+  const seniors = askSeniorsAdvice(root, [target]);
   const remedy = seniors ?? reason`nobody does; ${COPY_WITHOUT}`;
   // `assertOutranks` throws with its own words. It judges this node's key, which is the signer with this obstacle.
   if (obstacle === "outranks-this-node") assertOutranks(root, target, remedy);

@@ -9,7 +9,7 @@ import { cutTips, type Store } from "@lattice/kernel";
 import { isWithinCut, revocationOp } from "@lattice/kernel/internal";
 import type { PubKey, Random } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
-import { closingSteps } from "../people/closings.ts";
+import { closingSteps } from "../people/invite-closing.ts";
 import { grantStep } from "../people/grants.ts";
 import { systemStep, type Step } from "../people/key-chain.ts";
 import { inviteEndingsOf } from "./rules/invite-endings.ts";
@@ -54,7 +54,9 @@ export function revocationStep(root: Store, plan: RevocationPlan, fields: Revoca
   return systemStep(revocationOp(root, revocation, tips), tips);
 }
 
-/** Revokes the invites with which a target could get back in. The `spared` devices stay if they have used one. */
+/** Revokes the invites with which a target could get back in. The `keptDevices` devices stay if they have used one. */
 export function inviteClosingSteps(root: Store, plan: RevocationPlan, random: Random): Step[] {
-  return inviteEndingsOf(plan).toClose.flatMap((key) => closingSteps(root, key, random, plan.request.spared));
+  return inviteEndingsOf(plan).toClose.flatMap((key) =>
+    closingSteps(root, key, random, plan.request.keptDevices),
+  );
 }

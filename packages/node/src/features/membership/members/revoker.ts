@@ -26,23 +26,23 @@ import {
 import type { Reach } from "../../../reach/reach.ts";
 import type { Connector } from "../../../sessions/connector.ts";
 import type { Actor } from "../people/actor.ts";
-import { withdrawalOf } from "../people/closings.ts";
-import { spareFounding } from "../people/spare-founding.ts";
+import { withdrawalOf } from "../people/invite-closing.ts";
+import { cutTimeAfterFounding } from "../people/cut-time-after-founding.ts";
 import type { ChildCuts } from "./child-cuts.ts";
 import { grantsOf, includesBytes, isAdminOf, isDevice } from "./key-checks.ts";
 import {
   assertNoEviction,
-  cutErasures,
-  cutWrites,
+  cutErasureWarnings,
+  cutWriteWarnings,
   evictedNames,
-  unseenWrites,
+  unseenWriteWarnings,
   wouldEvict,
 } from "./preview/cut-warnings.ts";
-import { endingLinks } from "./preview/ending-links.ts";
+import { groupInviteWarnings } from "./preview/group-invite-warnings.ts";
 import { afterUndo, previewCut, type CutPreview, type PreviewPorts } from "./preview/preview-cut.ts";
 import { keysInTeam, strandedCircles } from "./preview/stranded-circles.ts";
-import { undoneChanges } from "./preview/undone-changes.ts";
-import { unseenJoins } from "./preview/unseen-joins.ts";
+import { undoneChangeWarnings } from "./preview/undone-changes.ts";
+import { unseenJoinsWarning } from "./preview/unseen-joins.ts";
 import { revocableTargets, type RankPorts } from "./revocable-targets.ts";
 import { inviteClosingSteps, planRevocation, regrantSteps, revocationStep } from "./revocation-steps.ts";
 import { revocationsIn, timeOf, type Revocation } from "./revocations.ts";
@@ -105,7 +105,7 @@ export class Revoker {
     const targets = revocableTargets(root, { ...given, actor: actor.key, hasGivenPhrase }, this.#options);
     // `sinceMs` is the time from which the targets' writes are cut. It may move later, so that the cut keeps the writes
     // with which a target has created the store.
-    const request = { ...given, targets, sinceMs: spareFounding(root, targets, sinceMs) };
+    const request = { ...given, targets, sinceMs: cutTimeAfterFounding(root, targets, sinceMs) };
     if (sinceMs !== undefined && sinceMs > clock.now())
       throw new LatticeError("invalid-argument", "the time of a cut must be in the past");
 
@@ -158,22 +158,23 @@ export class Revoker {
     const warnings: Reason[] = [];
     // An *erasure* is a checkpoint that deletes a child's whole history. Only a dry run predicts that one is cut. A
     // real run reports what `#undoCheckpoints` finds in each child.
-    if (isDryRun) warnings.push(...cutErasures(root, plan, ports));
+    if (isDryRun) warnings.push(...cutErasureWarnings(root, plan, ports));
     if (evicted.length > 0 && request.keepsAdmitted !== true && !isConfirmed)
       warnings.push(wouldEvict(evicted, request.force === true));
-    warnings.push(...cutWrites(root, { cut, member, isDryRun }, ports));
+    warnings.push(...cutWriteWarnings(root, { cut, member, isDryRun }, ports));
     // Only a cut at an earlier time can undo changes of the members that this node has seen.
-    if (sinceMs !== undefined) warnings.push(...undoneChanges(root, plan));
+    if (sinceMs !== undefined) warnings.push(...undoneChangeWarnings(root, plan));
     if (role === Role.UNSPECIFIED) {
       // A *circle* is a part of a team with its own encryption keys. This warns if only the targets can open its rows.
       const present = keysInTeam(system);
       const keys = targets.filter((key) => includesBytes(present, key));
       warnings.push(...strandedCircles(root, { keys, isDryRun, receipts: ports.receipts }));
     }
-    warnings.push(...endingLinks(root, plan, { isDryRun, nowMs: ports.clock.now() }));
+    warnings.push(...groupInviteWarnings(root, plan, { isDryRun, nowMs: ports.clock.now() }));
     // A target that stays an admin keeps its right to write, so its unseen writes are not at risk.
-    if (!mayAdminister(role)) warnings.push(...unseenWrites(root, request, ports));
-    if (!request.isSynced && inviteEndingsOf(plan).toClose.some(isUnused)) warnings.push(unseenJoins(root));
+    if (!mayAdminister(role)) warnings.push(...unseenWriteWarnings(root, request, ports));
+    if (!request.isSynced && inviteEndingsOf(plan).toClose.some(isUnused))
+      warnings.push(unseenJoinsWarning(root));
     return warnings;
   }
 

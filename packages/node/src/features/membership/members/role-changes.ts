@@ -34,13 +34,13 @@ import { presentKeys } from "../people/grants.ts";
 import { assertNoEviction } from "./preview/cut-warnings.ts";
 import { assertNoneStranded, strandedAmong, strandedCircles } from "./preview/stranded-circles.ts";
 import { notAMember } from "./departures.ts";
-import { handOver } from "./hand-over.ts";
+import { transferOwnership } from "./transfer-ownership.ts";
 import { keepWrites, type KeepRequest, type Kept } from "./keep-writes.ts";
 import { includesBytes } from "./key-checks.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
 import { assertKeepsNewerPhrase } from "./newer-phrase.ts";
 import { readmit } from "./readmit.ts";
-import { deviceAndOffspring, devicesThatStay } from "./rules/revocation-targets.ts";
+import { deviceAndDescendants, devicesThatStay } from "./rules/revocation-targets.ts";
 import { Revoker } from "./revoker.ts";
 import { devicesAmong, roleOfPerson, stepDownAs, type RoleOutcome, type RoleRequest } from "./role-steps.ts";
 import { givenActor, RoleWriter, type RoleWriterOptions } from "./role-writer.ts";
@@ -161,7 +161,7 @@ export class RoleChanges {
     const actor = this.#actorOf(root, request.phrase);
     const cutsBlindly = !isSynced && request.isDryRun !== true;
     if (cutsBlindly && this.#isRestored(root, [])) throw restoredCopy(SYNC_FIRST);
-    return await handOver(
+    return await transferOwnership(
       root,
       { ...request, isSynced, actor },
       { ...this.#options, revoker: this.#revoker },
@@ -304,7 +304,7 @@ export class RoleChanges {
   /** Resolves with whether the sync has succeeded. With `force`, the targets may be stolen, so they are not asked. */
   async #sync(root: Store, { member, device, force, signal }: Omit<RoleRequest, "role">): Promise<boolean> {
     const targets = device
-      ? deviceAndOffspring(root.system, member, [root.author, ...device.keep])
+      ? deviceAndDescendants(root.system, member, [root.author, ...device.keep])
       : presentKeys(root.system, member);
     const isSynced = await syncBeforeCut(
       root,

@@ -14,7 +14,7 @@ import { askAdmin } from "@lattice/kernel/internal";
 import type { weaver } from "@lattice/proto";
 import { NONCE_BYTES, Role } from "@lattice/systemstore";
 import type { Risk } from "../../copies/custody/risk.ts";
-import { oneOf } from "../people/role-words.ts";
+import { roleWithArticle } from "../people/role-words.ts";
 import type { Actor } from "../people/actor.ts";
 import { grantStep, isUnconfirmed, presentKeys } from "../people/grants.ts";
 import { systemStep } from "../people/key-chain.ts";
@@ -94,7 +94,7 @@ export async function grantRole(
     const who = role === Role.OWNER ? "an owner" : "an admin or an owner";
     throw new LatticeError(
       "permission-denied",
-      reason`${oneOf(roster.roleOf(actor.key))} cannot make anybody ${oneOf(role)}: ${askAdmin(who)}`,
+      reason`${roleWithArticle(roster.roleOf(actor.key))} cannot make anybody ${roleWithArticle(role)}: ${askAdmin(who)}`,
     );
   }
 

@@ -18,11 +18,11 @@ import { shortForm } from "@lattice/model/internal/short-form";
 import { NONCE_BYTES, Role, type SystemState } from "@lattice/systemstore";
 import { actorOf, type Actor } from "../people/actor.ts";
 import { isUnconfirmed, presentKeys } from "../people/grants.ts";
-import { keysToReadmit } from "../people/has-gone-alone.ts";
+import { keysToReadmit } from "../people/former-keys.ts";
 import { includesBytes } from "./key-checks.ts";
 import { assertNotLastOwner } from "./last-owner.ts";
 import { takesNewerPhrase } from "./newer-phrase.ts";
-import { deviceAndOffspring, keysAbove, keysToRemove } from "./rules/revocation-targets.ts";
+import { deviceAndDescendants, keysAbove, keysToRemove } from "./rules/revocation-targets.ts";
 import type { Revoker, RevokerOptions } from "./revoker.ts";
 import {
   devicesAmong,
@@ -104,8 +104,8 @@ export class RoleWriter {
     if (equalBytes(member, author)) throw cannotRemoveItself();
 
     // This node and the actor stay, even if the removed key has added them.
-    const spared = [author, request.actor.key, ...keep];
-    const findTargets = () => deviceAndOffspring(system, member, spared);
+    const keptDevices = [author, request.actor.key, ...keep];
+    const findTargets = () => deviceAndDescendants(system, member, keptDevices);
     const targets = findTargets();
     const devices = devicesAmong(root, targets);
     const from = roster.roleOf(member);
@@ -115,7 +115,7 @@ export class RoleWriter {
 
     // `isOfDevice` keeps the key out if its person is readmitted. A store in the format of an early release has no
     // people, so it is false there.
-    const revocation = { ...request, targets, findTargets, spared, isOfDevice: system.hasPeople() };
+    const revocation = { ...request, targets, findTargets, keptDevices, isOfDevice: system.hasPeople() };
     const revoked = await this.#revoker.revoke(root, revocation);
 
     // A key that is in two persons keeps the role that the actor could not take. A dry run cannot find those, because

@@ -24,8 +24,8 @@ import { assertEffect, type Store } from "@lattice/kernel";
 import { assertAdmin } from "@lattice/kernel/internal";
 import { describeVoid, VoidReason } from "@lattice/systemstore";
 import type { CatchUpPorts } from "../../copies/custody/catch-up.ts";
-import { mayCloseLater, needsClosing, withdrawInvite } from "../people/closings.ts";
-import { unseenJoins } from "./preview/unseen-joins.ts";
+import { mayCloseLater, needsClosing, withdrawInvite } from "../people/invite-closing.ts";
+import { unseenJoinsWarning } from "./preview/unseen-joins.ts";
 import type { RevokerOptions } from "./revoker.ts";
 import type { RoleRequest } from "./role-steps.ts";
 import { syncBeforeCut } from "./sync-before-cut.ts";
@@ -66,7 +66,7 @@ export class InviteWithdrawal {
       const mayCutUnseenUses =
         !isSynced && needsClosing(root.system, { key, closer: root.author }) && !mayCloseLater(root, key);
       await withdrawInvite(root, key, { random: this.#ports.random, isSynced, isDryRun });
-      return mayCutUnseenUses ? [unseenJoins(root)] : [];
+      return mayCutUnseenUses ? [unseenJoinsWarning(root)] : [];
     }
 
     if (!equalBytes(inviter, root.author)) assertAdmin(root, "withdraw the invite of another member");

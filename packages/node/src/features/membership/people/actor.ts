@@ -19,7 +19,7 @@ import {
   type Reason,
   type Signer,
 } from "@lattice/model";
-import { boxTag, recoveryKeysOf, recoveryKeysWith } from "./boxes.ts";
+import { boxTag, recoveryKeysOf, recoveryKeysWith } from "./recovery-keys.ts";
 import { assertMayDateChain, chainEndOf, ingestChain, signChain, type Step } from "./key-chain.ts";
 import { keysOfPhrase, openKey } from "./phrase/phrase.ts";
 

@@ -15,10 +15,10 @@ import { compareBytes, defined, equalBytes, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, mayEndGrant, type InviteState, type SystemState } from "@lattice/systemstore";
 import { INVITE_CLOSING_WAIT_MS } from "../../../limits.ts";
-import { needsClosing } from "./closings.ts";
+import { needsClosing } from "./invite-closing.ts";
 import { isForDevice } from "./key-invites.ts";
 import { isMigrated } from "./migration/assert-migrated.ts";
-import { owesClosing, ticketTermsOf } from "./tickets.ts";
+import { owesClosing, ticketTermsOf } from "./ticket-closing.ts";
 
 /** What this node knows about one invite that is a key. */
 interface Facts {

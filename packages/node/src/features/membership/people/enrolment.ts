@@ -16,7 +16,7 @@ import type { Hash, Random, Signer } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, Role, signConsent } from "@lattice/systemstore";
 import { keyActor } from "./actor.ts";
-import { boxTag } from "./boxes.ts";
+import { boxTag } from "./recovery-keys.ts";
 import { systemStep, type Step } from "./key-chain.ts";
 import { newRecoveryKey } from "./phrase/phrase.ts";
 
@@ -35,7 +35,7 @@ export interface Newcomer {
 }
 
 /** Where a key is admitted: the store, the person, which is named by its first key, and the role. */
-export interface Seat {
+export interface Placement {
   readonly genesisHash: Hash;
   readonly person: Uint8Array;
   readonly role: Role;
@@ -69,11 +69,11 @@ export function foundingSteps(
   recovery: ReturnType<typeof newRecoveryKey>,
   { signer, name, personName, phraseKey }: Founder,
 ): Step[] {
-  const seat = { genesisHash, person: recovery.signer.publicKey, role: Role.OWNER };
+  const placement = { genesisHash, person: recovery.signer.publicKey, role: Role.OWNER };
   return [
     ...agreementOps({ level: STORE_LEVEL }).map((op) => ({ op })),
-    recoveryAdmission(recovery, seat, phraseKey),
-    admission(signer, seat, { name }),
+    recoveryAdmission(recovery, placement, phraseKey),
+    admission(signer, placement, { name }),
     ...naming(personName),
   ];
 }
@@ -81,17 +81,17 @@ export function foundingSteps(
 /** Admits a recovery key with its box. The `tag` is a hash by which the holder of the phrase finds the box. */
 export function recoveryAdmission(
   { signer, seal }: ReturnType<typeof newRecoveryKey>,
-  seat: Seat,
+  placement: Placement,
   phraseKey: Uint8Array,
 ): Step {
-  const box = { tag: boxTag(phraseKey, seat.genesisHash), sealed: seal(seat.genesisHash) };
-  return admission(signer, seat, { kind: KeyKind.RECOVERY, box });
+  const box = { tag: boxTag(phraseKey, placement.genesisHash), sealed: seal(placement.genesisHash) };
+  return admission(signer, placement, { kind: KeyKind.RECOVERY, box });
 }
 
 /** Admits the key of `signer`, by default as a device. That key signs only its consent to belong to the person. */
 export function admission(
   signer: Signer,
-  { genesisHash, person, role }: Seat,
+  { genesisHash, person, role }: Placement,
   { kind = KeyKind.UNSPECIFIED, ...fields }: Partial<weaver.Admit> & { readonly kind?: KeyKind },
 ): Step {
   const consent = signConsent(signer, genesisHash, { person, kind });

@@ -18,11 +18,11 @@ const NOTHING = new Uint8Array(0);
  * and can remove the later keys of its person. A promotion in this order keeps those ranks.
  */
 export function presentKeys(system: SystemState, member: PubKey): PubKey[] {
-  return lastingKeys(system, member).filter((key) => system.roleNow(key) !== Role.UNSPECIFIED);
+  return devicesAndRecoveryKeys(system, member).filter((key) => system.roleNow(key) !== Role.UNSPECIFIED);
 }
 
 /** The present and former devices and recovery keys of a person, oldest first. Its invites are left out. */
-export function lastingKeys(system: SystemState, member: PubKey): PubKey[] {
+export function devicesAndRecoveryKeys(system: SystemState, member: PubKey): PubKey[] {
   return system.keysOf(member).filter((key) => system.kindOf(key) !== KeyKind.INVITE);
 }
 
@@ -94,7 +94,7 @@ function leadingTermOf(system: SystemState, key: PubKey): weaver.Term | undefine
 /**
  * How many more devices of this node's person the members would sync with. Recovery keys count towards that limit too.
  */
-export function freePlaces({ system, author }: { system: SystemState; author: PubKey }): number {
+export function freeDeviceSlots({ system, author }: { system: SystemState; author: PubKey }): number {
   const phraseCount = system.recoveryKeysOf(author).length;
   return DEVICES_MAX - system.devicesOf(author).length - phraseCount;
 }

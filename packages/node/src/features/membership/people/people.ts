@@ -40,14 +40,14 @@ import type { StoreCatalog } from "../../../stores/store-catalog.ts";
 import type { MadeInvite, NewInvite } from "./invite-types.ts";
 import { ownActor } from "./actor.ts";
 import type { Newcomer } from "./enrolment.ts";
-import { freePlaces } from "./grants.ts";
-import { bindRetiredPhrases } from "./bind-phrases.ts";
-import { closingSteps } from "./closings.ts";
+import { freeDeviceSlots } from "./grants.ts";
+import { revokeRetiredPhrases } from "./revoke-retired-phrases.ts";
+import { closingSteps } from "./invite-closing.ts";
 import { dueInvites } from "./due-invites.ts";
 import { keysOfPhrase, newPhrase } from "./phrase/phrase.ts";
-import { addPhrase, isCovered, isKnownPhrase, recoveryKeysFor } from "./phrases.ts";
+import { addPhrase, canRecoverWith, isKnownPhrase, recoveryKeysFor } from "./add-phrase.ts";
 import { removalAdvice } from "./rank/seniors.ts";
-import { strangeKeys } from "./migration/strange-keys.ts";
+import { suspectKeyWarnings } from "./migration/suspect-keys.ts";
 
 export interface PeopleOptions {
   readonly signer: Signer;
@@ -83,13 +83,13 @@ export class People implements NodeFeature {
   }
 
   get hasPhrase(): boolean {
-    return this.#phraseKey !== undefined;
+    return this.phraseKey !== undefined;
   }
 
   /** What a store that this node creates or joins learns about it: its key, its names and its phrase's public key. */
-  get newcomer(): Newcomer {
+  get profile(): Newcomer {
     const { signer, random, name } = this.#options;
-    return { signer, random, name: name.value, personName: this.name, phraseKey: this.#phraseKey };
+    return { signer, random, name: name.value, personName: this.name, phraseKey: this.phraseKey };
   }
 
   /** Draws a phrase. The node does not use it until it is given to `create`. */
@@ -117,8 +117,8 @@ export class People implements NodeFeature {
     if (name) await this.rename(name);
 
     const covered = [];
-    for (const root of this.uncovered()) {
-      if (await this.cover(root)) covered.push(root);
+    for (const root of this.rootsWithoutPhrase()) {
+      if (await this.addPhraseTo(root)) covered.push(root);
     }
     return covered;
   }
@@ -136,9 +136,10 @@ export class People implements NodeFeature {
    * Throws if this node has stores, but none has the phrase, and none is migrated and so could take it. The phrase
    * would only seem to protect the user.
    */
-  assertMayCover(phraseKey: Uint8Array): void {
+  assertUsableInSomeStore(phraseKey: Uint8Array): void {
     const roots = this.roots();
-    if (!roots.some((root) => isMigrated(root) || isCovered(root, phraseKey))) roots.forEach(assertMigrated);
+    if (!roots.some((root) => isMigrated(root) || canRecoverWith(root, phraseKey)))
+      roots.forEach(assertMigrated);
   }
 
   /** Saves the public key of the phrase, or forgets it. This changes no store. */
@@ -152,13 +153,13 @@ export class People implements NodeFeature {
   }
 
   /** Adds this node's phrase, which must exist, to its person. Returns false if the store does not allow that. */
-  async cover(root: Store): Promise<boolean> {
+  async addPhraseTo(root: Store): Promise<boolean> {
     // A "device-write" is an op about this node's own person, which even a reader may write.
     if (!isMigrated(root) || !root.system.isMember(root.author) || root.gate.check("device-write"))
       return false;
     await addPhrase(root, {
       actor: ownActor(root),
-      phraseKey: this.#phraseKey!,
+      phraseKey: this.phraseKey!,
       random: this.#options.random,
     });
     return true;
@@ -166,7 +167,7 @@ export class People implements NodeFeature {
 
   /** Whether a recovery key belongs to this node's phrase. Undefined if the node has no phrase. */
   isOwnPhrase(root: Store, key: PubKey): boolean | undefined {
-    const phraseKey = this.#phraseKey;
+    const phraseKey = this.phraseKey;
     return phraseKey && recoveryKeysFor(root, phraseKey).some((each) => equalBytes(each, key));
   }
 
@@ -177,7 +178,7 @@ export class People implements NodeFeature {
   }
 
   /** The root stores in which a phrase cannot bring this person back. */
-  uncovered(): Store[] {
+  rootsWithoutPhrase(): Store[] {
     return this.roots().filter(({ system, author }) => system.recoveryKeyOf(author) === undefined);
   }
 
@@ -209,7 +210,7 @@ export class People implements NodeFeature {
   /** The warnings for the store's status. A store from before people existed has none. */
   findings(root: Store): Reason[] {
     if (!root.system.hasPeople()) return [];
-    return [...strangeKeys(root), ...devicesWithLowerRole(root)];
+    return [...suspectKeyWarnings(root), ...devicesWithLowerRole(root)];
   }
 
   /**
@@ -234,7 +235,7 @@ export class People implements NodeFeature {
     const lacksPhrase = this.#lacksPhrase(store);
     await Promise.all([
       lacksName && this.#publishName(store),
-      lacksPhrase && this.cover(store),
+      lacksPhrase && this.addPhraseTo(store),
       this.#closeInvites(store, { isSynced: false }),
     ]);
   }
@@ -258,7 +259,7 @@ export class People implements NodeFeature {
     const due = dueInvites(root, isSynced ? clock.now() : undefined, { lacksKeeper, lacksPeer });
     // An empty list writes nothing.
     const closing = ownActor(root).write(due.flatMap((key) => closingSteps(root, key, random)));
-    return await Promise.all([closing, isSynced && bindRetiredPhrases(root, random)]);
+    return await Promise.all([closing, isSynced && revokeRetiredPhrases(root, random)]);
   }
 
   /**
@@ -267,7 +268,7 @@ export class People implements NodeFeature {
    */
   #lacksPhrase(root: Store): boolean {
     const { system, author } = root;
-    const phraseKey = this.#phraseKey;
+    const phraseKey = this.phraseKey;
     if (phraseKey === undefined) return false;
     const hasHadPhrase = system.keysOf(author).some((key) => system.kindOf(key) === KeyKind.RECOVERY);
     return !hasHadPhrase && !isKnownPhrase(root, phraseKey);
@@ -283,11 +284,11 @@ export class People implements NodeFeature {
   }
 
   #hasOtherPhrase(phraseKey: Uint8Array): boolean {
-    const own = this.#phraseKey;
+    const own = this.phraseKey;
     return own !== undefined && !equalBytes(own, phraseKey);
   }
 
-  get #phraseKey(): Uint8Array | undefined {
+  get phraseKey(): Uint8Array | undefined {
     const hex = this.#options.inventory.setting("phrase-key");
     return hex ? fromHex(hex) : undefined;
   }
@@ -300,7 +301,7 @@ function assertMayAddDevice(root: Store): void {
   if (!roster.can(author, "read")) gate.assert("system-write");
   assertMigrated(root);
 
-  if (freePlaces(root) <= 0) {
+  if (freeDeviceSlots(root) <= 0) {
     const text = reason`a person can have ${String(DEVICES_MAX)} devices and phrases: remove one first; ${advice("list-members", "see the list of devices")}`;
     throw new LatticeError("failed-precondition", coded("too-many-devices", {}, text));
   }

@@ -30,8 +30,8 @@ import { actorOf } from "./actor.ts";
 import { systemStep } from "./key-chain.ts";
 import { keysOfPhrase } from "./phrase/phrase.ts";
 import type { People } from "./people.ts";
-import { addPhrase, isCovered, recoveryKeysFor, type Adding } from "./phrases.ts";
-import { COPY_WITHOUT, turnToSeniors } from "./rank/seniors.ts";
+import { addPhrase, canRecoverWith, recoveryKeysFor, type PhraseAddition } from "./add-phrase.ts";
+import { COPY_WITHOUT, askSeniorsAdvice } from "./rank/seniors.ts";
 
 interface PhraseReplacementOptions {
   readonly clock: Clock;
@@ -60,9 +60,9 @@ export class PhraseReplacement {
     const old = oldPhrase ? { phrase: oldPhrase, phraseKey: keysOfPhrase(oldPhrase).publicKey } : undefined;
     people.assertMayUse(phraseKey);
     const ownRoots = people.roots();
-    if (old && !ownRoots.some((root) => isCovered(root, old.phraseKey)))
+    if (old && !ownRoots.some((root) => canRecoverWith(root, old.phraseKey)))
       throw new LatticeError("permission-denied", "the old phrase covers none of this node's stores");
-    people.assertMayCover(phraseKey);
+    people.assertUsableInSomeStore(phraseKey);
 
     // From now on, new stores get the new phrase, even if some of the present ones fail below.
     await people.usePhrase(phraseKey);
@@ -90,7 +90,7 @@ export class PhraseReplacement {
     assertMigrated(root);
     root.gate.assert("device-write");
     // The old phrase signs if it can, because only its own key can step down. Otherwise this node signs.
-    const isOldUsable = old !== undefined && isCovered(root, old.phraseKey);
+    const isOldUsable = old !== undefined && canRecoverWith(root, old.phraseKey);
     const actor = actorOf(root, isOldUsable ? old.phrase : undefined, clock);
     await addPhrase(root, { actor, phraseKey, random });
     const newKeys = recoveryKeysFor(root, phraseKey);
@@ -103,7 +103,7 @@ export class PhraseReplacement {
 
 /** Says how a replacement that has failed leaves the store. */
 function stateAfterFailure(root: Store, phraseKey: Uint8Array): string {
-  if (!root.isOpen || isCovered(root, phraseKey)) return "it may keep an old phrase";
+  if (!root.isOpen || canRecoverWith(root, phraseKey)) return "it may keep an old phrase";
   const hasOld = root.system.recoveryKeyOf(root.author) !== undefined;
   return `the new phrase does not cover it${hasOld ? ", and the old one still works" : ""}`;
 }
@@ -112,7 +112,7 @@ function stateAfterFailure(root: Store, phraseKey: Uint8Array): string {
 export async function retireKeys(
   root: Store,
   oldKeys: readonly PubKey[],
-  { actor, random }: Omit<Adding, "phraseKey">,
+  { actor, random }: Omit<PhraseAddition, "phraseKey">,
 ): Promise<Reason[]> {
   const { roster, author } = root;
   const leftToDo: Reason[] = [];
@@ -137,7 +137,7 @@ export async function retireKeys(
     } else {
       const name = shortForm(key);
       // The *seniors* are other devices or people that can revoke the key.
-      const seniors = turnToSeniors(root, [key]);
+      const seniors = askSeniorsAdvice(root, [key]);
       const otherwise = seniors ? reason`${seniors} to remove it and keep your devices` : COPY_WITHOUT;
       leftToDo.push(
         reason`the old phrase ${name} still works, because it outranks this node: ${advice("give-old-phrase", "give it too")}, or ${otherwise}`,

@@ -9,8 +9,8 @@
  */
 import { equalBytes, type PubKey } from "@lattice/model";
 import { KeyKind, remainingRole, Role, type SystemState } from "@lattice/systemstore";
-import { recoveryKeysWith, recoveryOf } from "./boxes.ts";
-import { hasGoneAlone } from "./has-gone-alone.ts";
+import { recoveryKeysWith, recoveryOf } from "./recovery-keys.ts";
+import { isOutIndividually } from "./former-keys.ts";
 
 /**
  * The recovery key with this tag that a readmission of its person would bring back. Anybody can copy a tag, so the
@@ -29,7 +29,7 @@ export function formerPhraseWith(system: SystemState, tag: Uint8Array): PubKey |
 
     // A phrase that was replaced or removed without its person may have leaked, so it stays out. A person that still
     // has a device has not gone.
-    return !hasGoneAlone(system, key) && system.devicesOf(key).length === 0;
+    return !isOutIndividually(system, key) && system.devicesOf(key).length === 0;
   });
 }
 

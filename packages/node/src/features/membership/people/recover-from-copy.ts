@@ -9,7 +9,7 @@
 import type { Store } from "@lattice/kernel";
 import type { Clock } from "@lattice/model";
 import { findActor } from "./actor.ts";
-import { recoveryKeysOf, recoveryOf } from "./boxes.ts";
+import { recoveryKeysOf, recoveryOf } from "./recovery-keys.ts";
 import { admission, type Newcomer } from "./enrolment.ts";
 import { judgeCopy } from "./judge-copy.ts";
 import { keysOfPhrase, openBox } from "./phrase/phrase.ts";

@@ -22,12 +22,12 @@ import type { NodeFeature } from "../../../feature.ts";
 import { MANY_DEVICES, QUIET_DEVICES, RECENT_DEVICES, SPARE_PLACES } from "../../../limits.ts";
 import { catchUp } from "../../copies/custody/catch-up.ts";
 import { grantsOf, includesBytes } from "../members/key-checks.ts";
-import { deviceAndOffspring } from "../members/rules/revocation-targets.ts";
+import { deviceAndDescendants } from "../members/rules/revocation-targets.ts";
 import { timeOf } from "../members/revocations.ts";
 import type { RoleChangesOptions } from "../members/role-changes.ts";
 import { actorOf } from "../people/actor.ts";
-import { endedLinks } from "./ended-links.ts";
-import { freePlaces } from "../people/grants.ts";
+import { endedGroupInviteWarnings } from "./ended-group-invites.ts";
+import { freeDeviceSlots } from "../people/grants.ts";
 
 export interface RetirementsOptions extends RoleChangesOptions {
   readonly account: RoleChangesOptions["account"] & { readonly root: Store | undefined };
@@ -99,7 +99,7 @@ export class Retirements implements NodeFeature {
   findings(root: Store): Reason[] {
     // Both warnings are about people. Only a root records those, and a root of an early release only after its upgrade.
     if (root.parent !== undefined || !root.system.hasPeople()) return [];
-    return [...this.crowding(root), ...endedLinks(root, this.#options.clock.now())];
+    return [...this.crowding(root), ...endedGroupInviteWarnings(root, this.#options.clock.now())];
   }
 
   /** Warns if this node's person has many devices in a root, and suggests one to remove. */
@@ -121,7 +121,7 @@ export class Retirements implements NodeFeature {
     const kind = isInAccount(key) ? "remove-from-account" : "remove-device";
     // The text subtracts one for the phrase, whose key also counts towards `DEVICES_MAX`.
     const outlook =
-      freePlaces(root) > 0 ? `only ${DEVICES_MAX - 1} fit beside a phrase` : "a recovery has no room";
+      freeDeviceSlots(root) > 0 ? `only ${DEVICES_MAX - 1} fit beside a phrase` : "a recovery has no room";
     const text = reason`you have ${String(count)} devices, and ${outlook}: for those that you no longer use, ${advice(kind, "remove the device", shortForm(key))}`;
     return [coded("many-devices", { count }, text)];
   }
@@ -201,7 +201,7 @@ export class Retirements implements NodeFeature {
 
 /** `SPARE_PLACES` is more than one, because some recoveries break off before they can remove a device. */
 function isCrowded(root: Store): boolean {
-  return root.isOpen && freePlaces(root) < SPARE_PLACES;
+  return root.isOpen && freeDeviceSlots(root) < SPARE_PLACES;
 }
 
 function retirementNotice({ system }: Store, key: PubKey): Reason {
@@ -213,6 +213,6 @@ function retirementNotice({ system }: Store, key: PubKey): Reason {
 /** Whether the device has admitted keys that still have a role, directly or not. Removing it would remove them too. */
 function hasAddedKeys({ system, roster }: Store, device: PubKey): boolean {
   // The list begins with the device itself.
-  const [, ...added] = deviceAndOffspring(system, device, []);
+  const [, ...added] = deviceAndDescendants(system, device, []);
   return added.some((key) => roster.can(key, "read"));
 }

@@ -9,7 +9,7 @@ import { recipientOf, type Recipient, type RootCipher } from "@lattice/keyring";
 import { equalBytes, type Clock } from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
 import { PHRASE_LOAN_MS } from "../../../limits.ts";
-import { boxTag, recoveryOf } from "../../membership/people/boxes.ts";
+import { boxTag, recoveryOf } from "../../membership/people/recovery-keys.ts";
 import { keysOfPhrase, seedInBox } from "../../membership/people/phrase/phrase.ts";
 
 export interface PhraseLoansOptions {

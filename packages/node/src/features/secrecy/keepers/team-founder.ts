@@ -48,7 +48,7 @@ export class TeamFounder {
     const root = await factory.draft(async (create) => {
       const made = (await create({ name, type, parent: undefined, isEncrypted })).store!;
       await features.emit("onCreated", made);
-      // A cut spares only the first writes of a team, and a copy makes many; see `spareFounding`.
+      // A cut spares only the first writes of a team, and a copy makes many; see `cutTimeAfterFounding`.
       if (fill !== undefined && keeper !== undefined) await this.#keepers.propose(made, keeper);
       if (fill !== undefined) await fill(made, create);
       else if (child !== undefined)

@@ -14,7 +14,7 @@ import {
   openBox,
   ownActor,
   seedInBox,
-  strangeKeys,
+  suspectKeyWarnings,
   systemStep,
   type Newcomer,
   type Offer,
@@ -309,7 +309,7 @@ function assertNothingPlanted(
   cast: Cast,
   { site: { root }, invite, device }: { site: Site; invite: Key; device: Key },
 ): void {
-  const warnings = strangeKeys(root)
+  const warnings = suspectKeyWarnings(root)
     .map((each) => say(each))
     .join();
   for (const key of root.system.recoveryKeysOf(device.publicKey).map((each) => cast.key(each))) {

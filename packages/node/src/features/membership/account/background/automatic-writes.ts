@@ -78,7 +78,7 @@ export class AutomaticWrites {
     this.#personName = name;
 
     // `newcomer` is what this node tells a new team about itself. `phraseKey` is the public key of a phrase.
-    const usedKey = people.newcomer.phraseKey;
+    const usedKey = people.phraseKey;
     if (phraseKey && !(usedKey && equalBytes(usedKey, phraseKey))) await people.usePhrase(phraseKey);
     if (isRenamed && name !== people.name) await people.useName(name);
   }

@@ -44,7 +44,7 @@ export async function deliverEnding(own: OwnAccount, root: Store, signal: AbortS
   const step = deliveryStep({
     isLeaving: isLeaving(),
     isDestroyedHere: isDestroyedHere(own, root),
-    hasListeners: membership.peersOf(root).length > 0 && !departures.isOutsideAfresh(root),
+    hasListeners: membership.peersOf(root).length > 0 && !departures.isConfirmedOutside(root),
     hasWillingKeeper: membership.keepersOf(root).some((keeper) => !isRefusing(own, root, keeper)),
   });
   if (step === "none") return true;

@@ -160,8 +160,8 @@ export async function enterFormerAccount(
     // The last attempt needs no phrase, because a device that has moved is still a member of its former account.
     for (const phrase of [...phrases, undefined]) {
       try {
-        // `sparesDevices` keeps the join from removing an unused device to make room for this one.
-        const choices = { phrase, sparesDevices: true, signal };
+        // `keepsUnusedDevices` keeps the join from removing an unused device to make room for this one.
+        const choices = { phrase, keepsUnusedDevices: true, signal };
         const { entry } = await lastStepOf(startJoin(token, choices, own.ports));
         if (own.ports.lifecycle.isDestroyed(entry!)) return { kind: "gone" };
         if (mayDestroy(own, entry!.store!)) return { kind: "entered", root: entry!.store! };

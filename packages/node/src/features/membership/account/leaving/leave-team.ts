@@ -21,12 +21,12 @@ import {
   type Reason,
 } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
-import { namesFormerMember } from "../../joining/refusals.ts";
+import { isFormerMemberRefusal } from "../../joining/refusals.ts";
 import { includesBytes } from "../../members/key-checks.ts";
 import { strandedCircles } from "../../members/preview/stranded-circles.ts";
 import { RoleChanges, stayedWithoutOwnKeys } from "../../members/role-changes.ts";
 import { presentKeys } from "../../people/grants.ts";
-import { turnToSeniors } from "../../people/rank/seniors.ts";
+import { askSeniorsAdvice } from "../../people/rank/seniors.ts";
 import type { ListedTeam } from "../account-notes.ts";
 import type { AccountParts } from "../account-parts.ts";
 import { formerRecoveryKeys, usableRecoveryKeys } from "../move/former-phrases.ts";
@@ -133,7 +133,7 @@ export async function enterToLeave(
   const { phrase, signal } = request;
   const [failure] = phrase === undefined ? [] : await joiner.enterAll({ phrase, signal }, [listed]);
   const entry = {
-    failure: failure && (namesFormerMember(failure.error) ? "former-member" : "other"),
+    failure: failure && (isFormerMemberRefusal(failure.error) ? "former-member" : "other"),
     wasPersonOut: isPersonOut(own.ports.inventory, listed.genesisHash),
   } as const;
   const verdict = judgeEntry(teamFacts(own, listed.genesisHash), entry, request);
@@ -174,7 +174,7 @@ export function remainingKeyWarnings(own: OwnAccount, root: Store): Reason[] {
   const remaining = otherKeysIn(root);
   if (remaining.length === 0) return [];
   const names = new Set(remaining.map((key) => describeKey(own, root, key)));
-  return [keysRemain(teamName(root), [...names].join(", "), turnToSeniors(root, remaining))];
+  return [keysRemain(teamName(root), [...names].join(", "), askSeniorsAdvice(root, remaining))];
 }
 
 function describeKey({ notes }: OwnAccount, root: Store, key: PubKey): string {

@@ -8,7 +8,7 @@ import type { Store } from "@lattice/kernel";
 import { equalBytes } from "@lattice/model";
 import { decodeStoreLink, encodeStoreLink } from "@lattice/systemstore";
 import { includesBytes } from "../../members/key-checks.ts";
-import { isKnownPhrase } from "../../people/phrases.ts";
+import { isKnownPhrase } from "../../people/add-phrase.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { linkTo } from "../teams/team-listing.ts";
 
@@ -22,10 +22,10 @@ export async function linkFormerAccount(own: OwnAccount, former: Store, signal: 
   if (phraseKey !== undefined) await noteLink(own, phraseKey, linkToHolders(own, former));
 
   // Only a member can add the phrase. One that the former account has or has had is not added again.
-  if (!own.isActive(former) || isKnownPhrase(former, people.newcomer.phraseKey!)) return;
-  // `cover` adds the new phrase. The move deletes this copy next, so it syncs now. It goes on even if no peer gets the
-  // phrase. A later deletion then warns that it cannot enter the former account.
-  if (await people.cover(former)) await custody.catchUp(former, signal);
+  if (!own.isActive(former) || isKnownPhrase(former, people.phraseKey!)) return;
+  // `addPhraseTo` adds the new phrase. The move deletes this copy next, so it syncs now. It goes on even if no peer
+  // gets the phrase. A later deletion then warns that it cannot enter the former account.
+  if (await people.addPhraseTo(former)) await custody.catchUp(former, signal);
 }
 
 /**

@@ -17,7 +17,7 @@ import { seenWrites } from "../../members/seen-writes.ts";
 import type { Actor } from "../../people/actor.ts";
 import { admission, naming } from "../../people/enrolment.ts";
 import { presentKeys } from "../../people/grants.ts";
-import { turnToSeniors } from "../../people/rank/seniors.ts";
+import { askSeniorsAdvice } from "../../people/rank/seniors.ts";
 import type { AccountPorts } from "../account-ports.ts";
 import { isMergeSafe, mergeWrites, type MergeWrite } from "./team-steps.ts";
 
@@ -129,7 +129,7 @@ export function twoMembers(root: Store, sourceKey: PubKey): Reason {
     ? "when all has synced, empty this device and link it again"
     : `move the other devices of "${member}" too, if they still exist`;
   // This advises another device of the user, or another person, that may remove the source.
-  const seniors = turnToSeniors(root, presentKeys(root.system, sourceKey));
+  const seniors = askSeniorsAdvice(root, presentKeys(root.system, sourceKey));
   const removal = seniors ? reason`; if "${member}" remains, ${seniors} to remove it` : "";
   const text = reason`you are still two members of "${team}": ${remedy}${removal}`;
   return coded("two-members", { team, member }, text);

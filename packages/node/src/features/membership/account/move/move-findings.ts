@@ -13,7 +13,7 @@ import { shortForm } from "@lattice/model/internal/short-form";
 import { CUT_WARNING_MS } from "../../../../limits.ts";
 import { teamName } from "../../../../stores/store-name.ts";
 import { FOLLOW_PHRASE } from "../../members/newer-phrase.ts";
-import { needsLostPhrase, removalAdvice, turnToSeniors } from "../../people/rank/seniors.ts";
+import { needsLostPhrase, removalAdvice, askSeniorsAdvice } from "../../people/rank/seniors.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { deviceSelector } from "../selectors.ts";
 import { lostRecoveryKeys, newerRecoveryKeys, usableRecoveryKeys } from "./former-phrases.ts";
@@ -69,7 +69,7 @@ export function outrankedFindings(own: OwnAccount, root: Store, device: PubKey):
   if (clock.now() - holdings.activeMs(root, device) >= CUT_WARNING_MS) return [];
   const member = deviceNameIn(root, device);
   // This advises another device or person that may remove it. If there is none, only a copy of the team is rid of it.
-  const remedy = turnToSeniors(root, [device]) ?? advice("copy-store", "copy the team");
+  const remedy = askSeniorsAdvice(root, [device]) ?? advice("copy-store", "copy the team");
   const removable = { targets: [device], lostPhrases: lostRecoveryKeys(own.notes, root) };
   const ifFound = needsLostPhrase(root, removable)
     ? reason`remove it with ${advice("give-earlier-phrase", "your earlier phrase", shortForm(device))} if you find that, or `

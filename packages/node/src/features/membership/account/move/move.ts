@@ -71,7 +71,7 @@ export class Move {
 
     const move = {
       accountHex: accountHexIn(inventory),
-      phraseKey: people.newcomer.phraseKey,
+      phraseKey: people.phraseKey,
       unsavedPhrase,
       sealedPhrase:
         oldPhrase === undefined ? undefined : phraseKey && sealFormerPhrase(oldPhrase, phraseKey, random),

@@ -7,7 +7,7 @@ import { hasCircles } from "@lattice/keyring";
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 import { findActor } from "../../people/actor.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
-import { isCovered } from "../../people/phrases.ts";
+import { canRecoverWith } from "../../people/add-phrase.ts";
 import { isPhraseKeyOf } from "../account-genesis.ts";
 import type { AccountTasks } from "../background/account-tasks.ts";
 import { FOUNDING_KEY_COUNT, type OwnAccount } from "../own-account.ts";
@@ -77,7 +77,7 @@ function syncFactsOf(own: OwnAccount, account: Store): SyncFacts {
 /** Says whether this device's person has the new phrase in all its teams already. */
 function coverageOf(own: OwnAccount, newPhrase: string): MoveFacts["newPhrase"] {
   const { publicKey } = keysOfPhrase(newPhrase);
-  return own.teams().every((root) => isCovered(root, publicKey)) ? "in-all-teams" : "not-in-all-teams";
+  return own.teams().every((root) => canRecoverWith(root, publicKey)) ? "in-all-teams" : "not-in-all-teams";
 }
 
 function needsOldPhrase(): LatticeError {

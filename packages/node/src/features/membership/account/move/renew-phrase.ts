@@ -16,7 +16,7 @@ import { teamName } from "../../../../stores/store-name.ts";
 import { actorOf } from "../../people/actor.ts";
 import { PhraseReplacement, retireKeys } from "../../people/phrase-replacement.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
-import { isCovered, recoveryKeysFor } from "../../people/phrases.ts";
+import { canRecoverWith, recoveryKeysFor } from "../../people/add-phrase.ts";
 import { isPhraseKeyOf } from "../account-genesis.ts";
 import type { AccountTasks } from "../background/account-tasks.ts";
 import { ensureAccount } from "../ensure-account.ts";
@@ -130,7 +130,7 @@ function oldPhrasesOf(own: OwnAccount, old: OldPhrase): OldPhrase[] {
 async function endInTeams(own: OwnAccount, phrases: readonly OldPhrase[]): Promise<Reason[]> {
   const warnings: Reason[] = [];
   for (const root of own.otherRoots())
-    for (const old of phrases.filter(({ phraseKey }) => isCovered(root, phraseKey))) {
+    for (const old of phrases.filter(({ phraseKey }) => canRecoverWith(root, phraseKey))) {
       const name = teamName(root);
       const lines = await endIn(own, root, old).catch((error: unknown) => [
         reason`the old phrase still works: ${reasonOf(error)}`,
@@ -147,9 +147,9 @@ async function endIn(own: OwnAccount, root: Store, { phraseKey, words }: OldPhra
   const { people, clock, random } = own.ports;
   // This throws if the store takes no change of this person's own keys now.
   root.gate.assert("device-write");
-  // The person must not be left without any phrase, so `cover` first adds the new one if it is missing.
+  // The person must not be left without any phrase, so `addPhraseTo` first adds the new one if it is missing.
   // `newcomer.phraseKey` is the public key of the phrase that this node now uses.
-  const hasNewPhrase = isCovered(root, people.newcomer.phraseKey!) || (await people.cover(root));
+  const hasNewPhrase = canRecoverWith(root, people.phraseKey!) || (await people.addPhraseTo(root));
   if (!hasNewPhrase) return ["the old phrase still works, because the store takes no new one yet"];
   const keys = recoveryKeysFor(root, phraseKey).filter((key) => root.roster.can(key, "read"));
   return await retireKeys(root, keys, { actor: actorOf(root, words, clock), random });
@@ -171,7 +171,7 @@ async function endInFormerAccount(own: OwnAccount, words: string, signal: AbortS
     const { root } = outcome;
     // The result is dropped. It would advise copying the store, because the phrase has created it, and that advice does
     // not fit an account.
-    if (isCovered(root, phraseKey)) await endIn(own, root, { phraseKey, words });
+    if (canRecoverWith(root, phraseKey)) await endIn(own, root, { phraseKey, words });
     const isHeard = await custody.catchUp(root, signal);
     const isAlone = membership.peersOf(root).length === 0;
     return isHeard || isAlone || !holdings.hasUnsentWrites(root) ? [] : [stillOpens];

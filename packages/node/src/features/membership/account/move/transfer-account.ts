@@ -13,7 +13,7 @@ import { shortForm } from "@lattice/model/internal/short-form";
 import { isOwnPerson } from "../../members/role-steps.ts";
 import { findActor } from "../../people/actor.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
-import { recoveryKeysFor } from "../../people/phrases.ts";
+import { recoveryKeysFor } from "../../people/add-phrase.ts";
 import { isAddedByRemovedDevice, type Notes } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { listTeam } from "../teams/team-listing.ts";
@@ -84,8 +84,7 @@ async function transferTeam(own: OwnAccount, root: Store, request: MoveOrRenewal
   const target = phrase !== undefined ? findActor(root, phrase, clock) : undefined;
   // These are the new phrase's keys in this team. Without its words, they are looked up only in this device's person,
   // by the public key in `newcomer.phraseKey`.
-  const keys =
-    phrase === undefined ? recoveryKeysFor(root, people.newcomer.phraseKey!) : target && [target.key];
+  const keys = phrase === undefined ? recoveryKeysFor(root, people.phraseKey!) : target && [target.key];
   const phraseHolder = holderOf(root, keys);
   const isInTwice = target !== undefined && phraseHolder === "target";
   // A merge takes this device out of the source's *circles*, the groups whose data only their people can read. Without
@@ -105,8 +104,9 @@ async function transferTeam(own: OwnAccount, root: Store, request: MoveOrRenewal
 
   const warnings: Reason[] = [];
   for (const step of steps) {
-    // `cover` adds the new phrase to this device's person. A team that refuses is listed anyway, and the status warns.
-    if (step === "add-phrase") await people.cover(root);
+    // `addPhraseTo` adds the new phrase to this device's person. A team that refuses is listed anyway, and the status
+    // warns.
+    if (step === "add-phrase") await people.addPhraseTo(root);
     if (step === "merge") warnings.push(...(await mergePersons(root, merge!, own.ports)));
     if (step === "warn-of-circles") warnings.push(circlesNotMoved(root, losses!));
     if (step === "warn-of-two-persons") warnings.push(twoMembers(root, root.author));
@@ -132,7 +132,6 @@ async function noteFormerPhrase(own: OwnAccount, phraseKey: Uint8Array, words?: 
   const isNoted = words === undefined ? earlier.length > 0 : earlier.some(hasWords);
   if (isNoted) return;
 
-  const sealed =
-    words === undefined ? new Uint8Array(0) : sealFormerPhrase(words, people.newcomer.phraseKey!, random);
+  const sealed = words === undefined ? new Uint8Array(0) : sealFormerPhrase(words, people.phraseKey!, random);
   await own.write({ oneofKind: "formerPhrase", formerPhrase: { phraseKey, sealed } });
 }

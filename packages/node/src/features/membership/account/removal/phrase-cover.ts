@@ -10,7 +10,7 @@ import type { PubKey, Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { isMigrated } from "../../people/migration/assert-migrated.ts";
 import type { RoleOutcome } from "../../members/role-steps.ts";
-import { isCovered, recoveryKeysFor } from "../../people/phrases.ts";
+import { canRecoverWith, recoveryKeysFor } from "../../people/add-phrase.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { removedPhraseIn } from "./removed-phrases.ts";
 
@@ -24,7 +24,7 @@ export class PhraseCover {
   /** To be called before the removal. */
   constructor(own: OwnAccount, root: Store) {
     const { phraseKey } = own.notes;
-    const wasCovered = phraseKey !== undefined && isCovered(root, phraseKey);
+    const wasCovered = phraseKey !== undefined && canRecoverWith(root, phraseKey);
     this.#own = own;
     this.#root = root;
     this.#phraseKey = wasCovered ? phraseKey : undefined;
@@ -52,7 +52,7 @@ export class PhraseCover {
 
   /** Adds the phrase again if the removal has taken it. */
   async restore(): Promise<void> {
-    const isGone = this.#phraseKey !== undefined && !isCovered(this.#root, this.#phraseKey);
-    if (isGone) await this.#own.ports.people.cover(this.#root);
+    const isGone = this.#phraseKey !== undefined && !canRecoverWith(this.#root, this.#phraseKey);
+    if (isGone) await this.#own.ports.people.addPhraseTo(this.#root);
   }
 }

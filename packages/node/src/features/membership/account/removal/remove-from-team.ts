@@ -8,7 +8,7 @@ import type { Store } from "@lattice/kernel";
 import { advice, assert, bytesKey, equalBytes, reason, type PubKey } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
 import { includesBytes } from "../../members/key-checks.ts";
-import { spareFounding } from "../../people/spare-founding.ts";
+import { cutTimeAfterFounding } from "../../people/cut-time-after-founding.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { hasBelongedToOwnPerson } from "./device-history.ts";
 import { PhraseCover } from "./phrase-cover.ts";
@@ -28,7 +28,8 @@ export async function removeFromTeam(
   const isSynced = await own.encryption.keepers.tell(root);
   if (!isSynced) assertKnowsDevice(own, root, plan.device);
 
-  // The recovery phrase loses its key in the team if the device has added that key. `cover` then adds a fresh one.
+  // The recovery phrase loses its key in the team if the device has added that key. `addPhraseTo` then adds a fresh
+  // one.
   const cover = new PhraseCover(own, root);
   const removals: TeamRemoval[] = [];
   for (const device of plan.devices) {
@@ -54,7 +55,7 @@ export async function removeFromTeam(
 function mayActIn({ ports }: OwnAccount, root: Store): boolean {
   const { system, author } = root;
   if (system.admissionOf(author) === undefined) return false;
-  return !ports.departures.isOutsideAfresh(root) || system.recoveryKeyOf(author) !== undefined;
+  return !ports.departures.isConfirmedOutside(root) || system.recoveryKeyOf(author) !== undefined;
 }
 
 /**
@@ -76,8 +77,12 @@ interface Target {
 function isRevocationDue(own: OwnAccount, root: Store, { device, plan }: Target): boolean {
   // The user has named this device, and the account shows it as theirs. The team then need not show that too.
   const isVouchedFor = device === plan.device && hasBelongedToOwnPerson(own.rootOrThrow(), device);
-  // `spareFounding` moves the time later if the cut would undo the creation of the team.
-  return isDueInTeam(root, { device, sinceMs: spareFounding(root, [device], plan.sinceMs), isVouchedFor });
+  // `cutTimeAfterFounding` moves the time later if the cut would undo the creation of the team.
+  return isDueInTeam(root, {
+    device,
+    sinceMs: cutTimeAfterFounding(root, [device], plan.sinceMs),
+    isVouchedFor,
+  });
 }
 
 async function removeOne(

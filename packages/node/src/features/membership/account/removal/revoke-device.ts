@@ -5,7 +5,7 @@ import { includesBytes } from "../../members/key-checks.ts";
 import { RoleChanges } from "../../members/role-changes.ts";
 import type { RoleOutcome } from "../../members/role-steps.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
-import { recoveryKeysFor } from "../../people/phrases.ts";
+import { recoveryKeysFor } from "../../people/add-phrase.ts";
 import { needsLostPhrase } from "../../people/rank/seniors.ts";
 import { lostRecoveryKeys, usableRecoveryKeys } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";

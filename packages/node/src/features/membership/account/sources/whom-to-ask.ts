@@ -12,7 +12,7 @@ import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf } fro
 import { decodeInviteToken, decodeStoreLink, type StoreLink } from "@lattice/systemstore";
 import { findKeeper } from "../../../secrecy/keepers/ask-keeper.ts";
 import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
-import { isAccountLink, ticketOfLink } from "../../joining/account-link.ts";
+import { isAccountLink, inviteOfAccountLink } from "../../joining/account-link.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { sourcesForMove, sourcesForTeam, type Holders, type Source, type Sources } from "./order-sources.ts";
 
@@ -50,7 +50,7 @@ export function holdersOf(own: OwnAccount, root: Store): Holders {
 export async function sourcesAt(own: OwnAccount, address: string, signal?: AbortSignal): Promise<Sources> {
   // Only the addresses in a link matter here, so a link for a new device works even if it is used or has expired.
   if (isAccountLink(address)) {
-    const { inviter, addresses, helpers = [] } = decodeInviteToken(ticketOfLink(address));
+    const { inviter, addresses, helpers = [] } = decodeInviteToken(inviteOfAccountLink(address));
     // `inviter` has made the link, and `helpers` are further peers that it names.
     return [{ peer: inviter, addresses }, ...helpers];
   }

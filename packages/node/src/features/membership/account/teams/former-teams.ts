@@ -8,7 +8,7 @@ import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
 import { advice, coded, reason, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
-import { isCovered } from "../../people/phrases.ts";
+import { canRecoverWith } from "../../people/add-phrase.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { strandedData } from "./stranded-data.ts";
 
@@ -36,7 +36,7 @@ export function lockedExports(own: OwnAccount, stranded: readonly Store[]): Reas
   const isExported = (root: Store): boolean =>
     own.hasTeam(root) || stranded.includes(root) || own.ports.departures.stateOf(root)?.kind !== "left";
   return formerTeams(own)
-    .filter((root) => isExported(root) && cipherOf(root) !== undefined && !isCovered(root, phraseKey))
+    .filter((root) => isExported(root) && cipherOf(root) !== undefined && !canRecoverWith(root, phraseKey))
     .map(
       (root) =>
         reason`${teamName(root)}: you are out of it, so the phrase does not open it: ${remedy(own, root)}`,

@@ -14,7 +14,7 @@ import { RETIRED_NOTICE_MS } from "../../../../limits.ts";
 import { awaitsFirstSync } from "../../../../stores/store-catalog.ts";
 import { Turns } from "../../../../turns.ts";
 import { startJoin, type JoinChoices } from "../../joining/joining.ts";
-import { namesFormerMember } from "../../joining/refusals.ts";
+import { isFormerMemberRefusal } from "../../joining/refusals.ts";
 import { linksTo, type ListedTeam } from "../account-notes.ts";
 import { lastStepOf } from "../last-step.ts";
 import { phrasesToJoinWith } from "../move/former-phrases.ts";
@@ -136,8 +136,8 @@ export class TeamJoiner {
   async #fetch(team: ListedTeam, signal: AbortSignal): Promise<void> {
     // An attempt that had its turn before this one may have brought the team.
     if (!this.#isFetchDue(team)) return;
-    // `isNew` says that this device has no earlier writes in the team to wait for.
-    const choices = { isNew: this.#hasNeverHad(team), signal };
+    // `isNewToStore` says that this device has no earlier writes in the team to wait for.
+    const choices = { isNewToStore: this.#hasNeverHad(team), signal };
     await this.#joinByLinks(team, choices).catch(() => this.#askBack(team, signal));
   }
 
@@ -151,9 +151,9 @@ export class TeamJoiner {
     const invite = keptInvite(ports.inventory, genesisHash);
     if (invite === undefined || signal.aborted) return;
     try {
-      // `sparesInvite` leaves the invite unused if the person is back in already. `isNew: false` keeps a member that
-      // has never heard of this device from admitting it as a second person.
-      const choices = { sparesInvite: true, isNew: false, signal };
+      // `sparesInvite` leaves the invite unused if the person is back in already. `isNewToStore: false` keeps a member
+      // that has never heard of this device from admitting it as a second person.
+      const choices = { sparesInvite: true, isNewToStore: false, signal };
       const { entry } = await lastStepOf(startJoin(invite, choices, ports));
       this.#failures.delete(bytesKey(genesisHash));
       await ports.adoption.adoptChildren(entry!.store!);
@@ -234,7 +234,7 @@ export class TeamJoiner {
         errors.push(error);
       }
     }
-    const ofFormerMember = errors.find(namesFormerMember);
+    const ofFormerMember = errors.find(isFormerMemberRefusal);
     const { inventory } = this.#own.ports;
     // The team gives this answer only to a phrase, which the device does not keep. It cannot ask again, so it saves the
     // answer.
@@ -251,9 +251,9 @@ export class TeamJoiner {
       const members = sourcesOfTeam(this.#own, link);
       try {
         const token = encodeStoreLink({ ...link, members });
-        // A person can have only so many devices, so a join with the phrase may remove an unused one. `sparesDevices`
-        // prevents that: a recovery does it afterwards, in all teams together.
-        const { entry } = await lastStepOf(startJoin(token, { ...choices, sparesDevices: true }, ports));
+        // A person can have only so many devices, so a join with the phrase may remove an unused one.
+        // `keepsUnusedDevices` prevents that: a recovery does it afterwards, in all teams together.
+        const { entry } = await lastStepOf(startJoin(token, { ...choices, keepsUnusedDevices: true }, ports));
         this.#failures.delete(bytesKey(team.genesisHash));
         // A join brings only the root, and a team's data is in a child.
         await ports.adoption.adoptChildren(entry!.store!);

@@ -15,7 +15,7 @@ import { decodeStoreLink, encodeStoreLink } from "@lattice/systemstore";
 import { LISTED_MEMBERS_MAX } from "../../../../limits.ts";
 import { teamName } from "../../../../stores/store-name.ts";
 import { revocationsIn } from "../../members/revocations.ts";
-import { isCovered, isKnownPhrase } from "../../people/phrases.ts";
+import { canRecoverWith, isKnownPhrase } from "../../people/add-phrase.ts";
 import type { OwnAccount } from "../own-account.ts";
 
 /**
@@ -24,10 +24,10 @@ import type { OwnAccount } from "../own-account.ts";
  */
 export async function listTeam(own: OwnAccount, root: Store, devices: readonly PubKey[]): Promise<void> {
   const { people } = own.ports;
-  // `cover` gives the phrase a *recovery key* in the team, through which it can admit a new device.
+  // `addPhraseTo` gives the phrase a *recovery key* in the team, through which it can admit a new device.
   // `newcomer.phraseKey` is the public key of the phrase that this node uses. A renewal has no `devices`, and adds no
   // phrase. If the team refuses the phrase, it is listed anyway, and the account's status warns of that.
-  if (devices.length > 0 && shouldAddPhrase(root, people.newcomer.phraseKey)) await people.cover(root);
+  if (devices.length > 0 && shouldAddPhrase(root, people.phraseKey)) await people.addPhraseTo(root);
   const listing = {
     link: linkTo(own, root),
     name: teamName(root),
@@ -54,10 +54,10 @@ export function isListingCurrent(own: OwnAccount, root: Store): boolean {
 
 /**
  * A phrase is added only if the team has never had it, because one that was removed may have leaked. `isKnownPhrase`
- * alone decides that. `isCovered`, which says that the phrase has a role now, only answers the usual case sooner.
+ * alone decides that. `canRecoverWith`, which says that the phrase has a role now, only answers the usual case sooner.
  */
 function shouldAddPhrase(root: Store, phraseKey: Uint8Array | undefined): boolean {
-  return phraseKey !== undefined && !isCovered(root, phraseKey) && !isKnownPhrase(root, phraseKey);
+  return phraseKey !== undefined && !canRecoverWith(root, phraseKey) && !isKnownPhrase(root, phraseKey);
 }
 
 /** Returns a link that names all keepers of the team, and then a few members that have an address. */

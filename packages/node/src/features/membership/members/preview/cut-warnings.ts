@@ -79,7 +79,7 @@ export function wouldEvict(names: readonly string[], isForced: boolean): Reason 
  * warning, because the user knows of them already. Writes are *final* if a snapshot has replaced them, and only a dry
  * run counts those. A real removal tries to undo that snapshot, and reports the result itself.
  */
-export function cutWrites(
+export function cutWriteWarnings(
   root: Store,
   { cut, member, isDryRun }: { isDryRun: boolean; cut: CutPreview; member: PubKey | undefined },
   ports: PreviewPorts,
@@ -123,7 +123,7 @@ function wouldCut(
  * One line for each child store whose erasure the revocations cut. An *erasure* is an admin's op that deletes a store's
  * history (pruning.md §4). If it is cut, the data comes back from any node that still has the old log, an *archive*.
  */
-export function cutErasures(
+export function cutErasureWarnings(
   root: Store,
   plan: RevocationPlan,
   { catalog, membership }: PreviewPorts,
@@ -149,7 +149,7 @@ export function cutErasures(
  * Names the members and keepers that may hold writes of the targets which this node lacks, and which the cut would
  * therefore drop. `isSynced` says that the sync before the revocation has succeeded.
  */
-export function unseenWrites(
+export function unseenWriteWarnings(
   root: Store,
   { targets, isSynced }: Pick<RevocationRequest, "targets" | "isSynced">,
   { membership, connector, reach }: PreviewPorts & { readonly connector: Connector; readonly reach: Reach },

@@ -22,7 +22,7 @@ import type { RevocationPlan } from "../rules/revocation-plan.ts";
  * Returns at most one warning, which names them all. `root` is the store that lists the members, and its circles must
  * have loaded.
  */
-export function undoneChanges(root: Store, plan: RevocationPlan): Reason[] {
+export function undoneChangeWarnings(root: Store, plan: RevocationPlan): Reason[] {
   const { system } = root;
   const members = new Set<string>();
   const changes = new Set<string>();

@@ -10,7 +10,7 @@
 import { bytesKey, compareBytes, equalBytes, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { Role } from "@lattice/systemstore";
-import { lastingKeys } from "../../people/grants.ts";
+import { devicesAndRecoveryKeys } from "../../people/grants.ts";
 import { grantsOf, isSamePerson, type Grant } from "../key-checks.ts";
 import type { RevocationPlan } from "./revocation-plan.ts";
 
@@ -30,7 +30,7 @@ export function dependentsOf(plan: RevocationPlan): Dependent[] {
   const { system, roster } = plan.root;
   const oneKeyByPerson = new Map(system.allKeys().map((key) => [bytesKey(system.personOf(key)), key]));
   const others = [...oneKeyByPerson.values()]
-    .flatMap((key) => lastingKeys(system, key))
+    .flatMap((key) => devicesAndRecoveryKeys(system, key))
     .filter((key) => roster.can(key, "read") && !plan.isTarget(key))
     .map((key) => ({ key, origins: grantsBehindRole(plan, key).map((grant) => originOf(plan, key, grant)) }));
 

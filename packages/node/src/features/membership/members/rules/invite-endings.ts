@@ -11,7 +11,7 @@
  */
 import { bytesKey, type PubKey } from "@lattice/model";
 import { keyInviteId, Role, type SystemState } from "@lattice/systemstore";
-import { closingsOf, mayCloseLater, needsClosing } from "../../people/closings.ts";
+import { closingsOf, mayCloseLater, needsClosing } from "../../people/invite-closing.ts";
 import { grantsOf } from "../key-checks.ts";
 import type { RevocationPlan } from "./revocation-plan.ts";
 

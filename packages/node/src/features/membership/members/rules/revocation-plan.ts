@@ -33,7 +33,7 @@ export interface RevocationRequest {
   /** Only the targets are removed, and the rest of their person stays. */
   readonly isOfDevice?: boolean;
   /** Devices that stay, although they may have joined with an invite of a target. */
-  readonly spared?: readonly PubKey[];
+  readonly keptDevices?: readonly PubKey[];
 }
 
 /** What a plan must know of the root's log. */

@@ -15,7 +15,7 @@ import {
   verifyConsent,
   type SystemState,
 } from "@lattice/systemstore";
-import { lastingKeys } from "../../people/grants.ts";
+import { devicesAndRecoveryKeys } from "../../people/grants.ts";
 import { grantsOf, includesBytes, isDevice, isInvite } from "../key-checks.ts";
 
 /**
@@ -32,8 +32,8 @@ export function keysToRemove(system: SystemState, member: PubKey): PubKey[] {
     return isOwnPersonNow && equalBytes(grantsOf(system, key)[0]?.person ?? key, person);
   };
 
-  const own = lastingKeys(system, member);
-  const all = [...own, ...own.filter(hasSplitOff).flatMap((key) => lastingKeys(system, key))];
+  const own = devicesAndRecoveryKeys(system, member);
+  const all = [...own, ...own.filter(hasSplitOff).flatMap((key) => devicesAndRecoveryKeys(system, key))];
   return [...new Map(all.map((key) => [bytesKey(key), key])).values()];
 }
 
@@ -54,7 +54,7 @@ export function keysAbove(system: SystemState, person: PubKey, role: Role): PubK
  * thief could have backdated those, so it does not matter when they were added. A `kept` key stays, and so do the keys
  * that it has added.
  */
-export function deviceAndOffspring(system: SystemState, device: PubKey, kept: readonly PubKey[]): PubKey[] {
+export function deviceAndDescendants(system: SystemState, device: PubKey, kept: readonly PubKey[]): PubKey[] {
   const peopleOf = (key: PubKey): string[] =>
     grantsOf(system, key).map(({ person = key }) => bytesKey(person));
   const peopleOfDevice = new Set(peopleOf(device));
@@ -70,10 +70,10 @@ export function deviceAndOffspring(system: SystemState, device: PubKey, kept: re
   // A key is admitted before it admits others, so one pass in the order of the ids finds all generations.
   admissions.sort((a, b) => compareBytes(a.id, b.id));
   const found = new Set([bytesKey(device)]);
-  const spared = new Set(kept.map(bytesKey));
+  const keptNames = new Set(kept.map(bytesKey));
   const added: PubKey[] = [];
   for (const { key, by } of admissions) {
-    if (!found.has(bytesKey(by)) || found.has(bytesKey(key)) || spared.has(bytesKey(key))) continue;
+    if (!found.has(bytesKey(by)) || found.has(bytesKey(key)) || keptNames.has(bytesKey(key))) continue;
     found.add(bytesKey(key));
     added.push(key);
   }
@@ -97,10 +97,10 @@ export function devicesThatStay(
   newerPhrases: readonly PubKey[],
 ): PubKey[] {
   if (sinceMs !== undefined || !isDevice(system, member)) return [];
-  const added = deviceAndOffspring(system, member, []).slice(1);
+  const added = deviceAndDescendants(system, member, []).slice(1);
   const ofRemovedPhrases = added
     .filter((key) => includesBytes(newerPhrases, key))
-    .flatMap((phrase) => deviceAndOffspring(system, phrase, []));
+    .flatMap((phrase) => deviceAndDescendants(system, phrase, []));
   return added.filter((key) => system.isMember(key) && !includesBytes(ofRemovedPhrases, key));
 }
 

@@ -17,16 +17,16 @@ import { systemStep, type Step } from "../key-chain.ts";
 import { writeOf } from "../write-of.ts";
 
 /**
- * The one use that the closing keeps may be a thief's. So it also keeps the admissions of the `spared` devices, which
- * the caller wants to stay.
+ * The one use that the closing keeps may be a thief's. So it also keeps the admissions of the `keptDevices` devices,
+ * which the caller wants to stay.
  */
 export function level3Closing(
   root: Store,
   key: PubKey,
-  { random, spared }: { random: Random; spared: readonly PubKey[] },
+  { random, keptDevices }: { random: Random; keptDevices: readonly PubKey[] },
 ): Step {
   const use = keptUse(root, key);
-  const admissions = spared.flatMap((device) => admissionToKeep(root, { invite: key, device }) ?? []);
+  const admissions = keptDevices.flatMap((device) => admissionToKeep(root, { invite: key, device }) ?? []);
   const outsideUse = admissions.filter((id) => !isWithinCut(root, id, use));
   // A cut with more tips would have no effect. The use comes first, so that it is never dropped. The sort only gives
   // the op a stable form.

@@ -21,7 +21,7 @@ import type { Membership } from "../../../../stores/membership.ts";
 import type { Startup } from "../../../../stores/startup.ts";
 import type { StoreCatalog } from "../../../../stores/store-catalog.ts";
 import type { Holdings } from "../../../copies/receipts/holdings.ts";
-import { inviteAgain, oldInviteWithdrawals } from "./old-invites.ts";
+import { withdrawnInviteWarnings, oldInviteWithdrawals } from "./old-invites.ts";
 import { redeemedAdmissions } from "./redeemed-admissions.ts";
 
 interface MigrationOptions {
@@ -76,7 +76,7 @@ export class Migration implements NodeFeature {
   }
 
   findings(store: Store): Reason[] {
-    return inviteAgain(store, this.#options.clock.now());
+    return withdrawnInviteWarnings(store, this.#options.clock.now());
   }
 
   onStarted(): Promise<unknown> {

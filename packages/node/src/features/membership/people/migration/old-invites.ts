@@ -25,7 +25,7 @@ export function oldInviteWithdrawals({ system }: Store, nowMs: number): weaver.S
  * Advises an admin to invite again. The advice ends after a week, when the withdrawn invites expire, or when there is a
  * new invite for a person.
  */
-export function inviteAgain({ system, roster, author }: Store, nowMs: number): Reason[] {
+export function withdrawnInviteWarnings({ system, roster, author }: Store, nowMs: number): Reason[] {
   const invites = system.invites();
   const unused = invites.filter(
     (invite) => !isTicket(invite) && conditionOf(invite, nowMs) === "revoked" && invite.expiresMs > nowMs,

@@ -24,7 +24,7 @@ export interface Removable {
 /** Returns `removal` if this node's user can follow it, and otherwise what they can do instead. */
 export function removalAdvice(root: Store, removable: Removable, removal: Reason): Reason {
   if (mayRemove(root, removable)) return removal;
-  const seniors = turnToSeniors(root, removable.targets);
+  const seniors = askSeniorsAdvice(root, removable.targets);
   return seniors ? reason`${seniors} to remove it` : reason`nobody outranks it; ${COPY_WITHOUT}`;
 }
 
@@ -44,7 +44,7 @@ export function needsLostPhrase(root: RootView, removable: Removable): boolean {
  * Advises another device of the user, or another person, that can remove the keys: "use laptop, or ask Ann". Undefined
  * if there is neither.
  */
-export function turnToSeniors(root: Store, targets: readonly PubKey[]): Reason | undefined {
+export function askSeniorsAdvice(root: Store, targets: readonly PubKey[]): Reason | undefined {
   const { system, author } = root;
   const isOwn = (key: PubKey): boolean => equalBytes(system.personOf(key), system.personOf(author));
   // A phrase counts only if its person has a device on which to type it.

@@ -15,13 +15,13 @@ import type { RevocationPlan, RevocationRequest } from "../rules/revocation-plan
 /**
  * What has happened to the member who could use the link. A `removal` is that of their whole person, by somebody else.
  */
-export type LinkEnding = "lower-role" | "removal" | "device-removal" | "leaving";
+export type GroupInviteEnding = "lower-role" | "removal" | "device-removal" | "leaving";
 
 /**
  * To be called before the revocation that `plan` describes is written, while the link is still open. The plan's
  * *targets* are the revoked keys, and the first one gives the name for the warning.
  */
-export function endingLinks(
+export function groupInviteWarnings(
   root: Store,
   plan: RevocationPlan,
   { nowMs, isDryRun }: { nowMs: number; isDryRun: boolean },
@@ -32,19 +32,19 @@ export function endingLinks(
     const invite = system.invite(keyInviteId(key));
     return invite !== undefined && (invite.uses ?? 1) > 1 && conditionOf(invite, nowMs) === "open";
   };
-  // Only an admin can make a new link. If another member ends one, `endedLinks` tells the admins.
+  // Only an admin can make a new link. If another member ends one, `endedGroupInviteWarnings` tells the admins.
   if (target === undefined || !isAdminOf(root) || !invitesToEnd(plan).some(isOpenLink)) return [];
 
   const member = system.personName(target);
   const ending = endingOf(plan.request);
-  if (!isDryRun) return [linkEnded(member, ending)];
+  if (!isDryRun) return [groupInviteEnded(member, ending)];
   const why = ending === "lower-role" ? "knows it" : "could return with it";
   const who = ending === "device-removal" ? "the device" : member || "the member";
   const text = `this also ends the link for a group, because ${who} ${why}`;
   return [coded("would-end-link", dataOf(member, ending), text)];
 }
 
-export function linkEnded(member: string, ending: LinkEnding): Reason {
+export function groupInviteEnded(member: string, ending: GroupInviteEnding): Reason {
   // A person who is out may no longer have a name in the store.
   const name = member || "a member";
   const why = {
@@ -57,11 +57,14 @@ export function linkEnded(member: string, ending: LinkEnding): Reason {
   return coded("group-link-ended", dataOf(member, ending), text);
 }
 
-function endingOf({ role, isOfDevice }: RevocationRequest): LinkEnding {
+function endingOf({ role, isOfDevice }: RevocationRequest): GroupInviteEnding {
   if (role !== Role.UNSPECIFIED) return "lower-role";
   return isOfDevice === true ? "device-removal" : "removal";
 }
 
-function dataOf(member: string, ending: LinkEnding): { member: string; cause?: "lower-role" | "removal" } {
+function dataOf(
+  member: string,
+  ending: GroupInviteEnding,
+): { member: string; cause?: "lower-role" | "removal" } {
   return ending === "lower-role" || ending === "removal" ? { member, cause: ending } : { member };
 }

@@ -20,7 +20,7 @@ import type { Store } from "@lattice/kernel";
 import { Role } from "@lattice/systemstore";
 import type { Actor } from "../people/actor.ts";
 import { isUnconfirmed, presentKeys } from "../people/grants.ts";
-import { closingSteps } from "../people/closings.ts";
+import { closingSteps } from "../people/invite-closing.ts";
 import { includesBytes, isInvite } from "./key-checks.ts";
 import type { Revoker } from "./revoker.ts";
 import {
@@ -34,7 +34,7 @@ import {
 } from "./role-steps.ts";
 
 /** `member` is any key of the heir. */
-export async function handOver(
+export async function transferOwnership(
   root: Store,
   request: Pick<Acting, "member" | "actor" | "phrase" | "isDryRun" | "isSynced">,
   { revoker, random }: { revoker: Revoker; random: Random },

@@ -45,24 +45,24 @@ interface Use {
 
 /**
  * Keeps the uses that have arrived first on this node, up to the ticket's limit, because their dates could be false. A
- * thief's use may be among those. So it also keeps the uses that admit the `spared` keys, which the caller wants to
- * stay.
+ * thief's use may be among those. So it also keeps the uses that admit the `keptDevices` keys, which the caller wants
+ * to stay.
  */
 export function ticketClosing(
   root: Store,
   ticket: PubKey,
-  { random, spared }: { random: Random; spared: readonly PubKey[] },
+  { random, keptDevices }: { random: Random; keptDevices: readonly PubKey[] },
 ): Step[] {
   const { system } = root;
   const arrival = ({ id }: Use): number => writeOf(root, id).ordinal;
   const allUses = usesOf(system, ticket).sort((a, b) => arrival(a) - arrival(b));
-  const isSpared = ({ member }: Use): boolean => spared.some((key) => equalBytes(key, member));
+  const admitsKeptDevice = ({ member }: Use): boolean => keptDevices.some((key) => equalBytes(key, member));
 
   const kept = ticketTermsOf(system, ticket).flatMap((term) => {
     const uses = allUses.filter((use) => isUnder(use, term));
     const counting = firstOfEachMember(uses.filter(({ counts }) => counts));
     const allowed = allowedUses(root, { ticket, term, uses, counting });
-    return counting.filter((use) => allowed.includes(use) || isSpared(use));
+    return counting.filter((use) => allowed.includes(use) || admitsKeptDevice(use));
   });
   // One use can fit several grants of the ticket.
   const ids = [...new Set(kept)].map(({ id }) => id);

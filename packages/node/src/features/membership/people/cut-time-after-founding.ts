@@ -28,7 +28,7 @@ const REPEATED = new Set(["key", "note", "setSchema", "setMemberName"]);
  * Returns the time as of which the `targets` are removed. That is `sinceMs`, or the end of the founding if that is
  * later and one of them is the first device. An undefined time means that the removal keeps all writes so far.
  */
-export function spareFounding(
+export function cutTimeAfterFounding(
   root: Store,
   targets: readonly PubKey[],
   sinceMs: number | undefined,

@@ -28,7 +28,7 @@ import { KeyKind, type SystemState } from "@lattice/systemstore";
 import { removalAdvice } from "../rank/seniors.ts";
 import { writeOf } from "../write-of.ts";
 
-export function strangeKeys(root: Store): Reason[] {
+export function suspectKeyWarnings(root: Store): Reason[] {
   const { system } = root;
   const remove = (key: PubKey): Reason =>
     removalAdvice(root, { targets: [key] }, advice("remove-device", "remove it", shortForm(key)));

@@ -11,12 +11,12 @@
  *
  * After a phrase has stepped down, nodes write a *binding*: a revocation that keeps only the phrase's ops up to that
  * step down, so that it cannot backdate an admission. A revocation's *cut*, or `tips`, names the last ops that it
- * keeps. `lastingKeys` are a person's devices and phrases, present or former, without its invites.
+ * keeps. `devicesAndRecoveryKeys` are a person's devices and phrases, present or former, without its invites.
  */
 import { compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
 import { KeyKind, Role, type SystemState } from "@lattice/systemstore";
-import { lastingKeys, presentKeys } from "./grants.ts";
+import { devicesAndRecoveryKeys, presentKeys } from "./grants.ts";
 
 /** A revocation or a step down, by the id of its op. */
 interface Change {
@@ -28,9 +28,9 @@ interface Change {
  * very key. It then returns without the others, unless it was its person's last device, and has stepped down.
  */
 export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
-  if (isBarred(system, member)) return [member];
-  return lastingKeys(system, member).filter(
-    (key) => equalBytes(key, member) || (system.isFormerMember(key) && !hasGoneAlone(system, key)),
+  if (isBarredFromReturn(system, member)) return [member];
+  return devicesAndRecoveryKeys(system, member).filter(
+    (key) => equalBytes(key, member) || (system.isFormerMember(key) && !isOutIndividually(system, key)),
   );
 }
 
@@ -42,10 +42,10 @@ export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
  * ask, because it was his last device. His phone, which had stepped down earlier, may not. Otherwise a thief could sign
  * a stolen phone out, and return as its owner.
  */
-function isBarred(system: SystemState, key: PubKey): boolean {
-  if (!hasGoneAlone(system, key)) return false;
-  if (isPhrase(system, key) || isRemovedAlone(system, key)) return true;
-  const devices = lastingKeys(system, key).filter((each) => !isPhrase(system, each));
+function isBarredFromReturn(system: SystemState, key: PubKey): boolean {
+  if (!isOutIndividually(system, key)) return false;
+  if (isRecoveryKey(system, key) || isRemovedIndividually(system, key)) return true;
+  const devices = devicesAndRecoveryKeys(system, key).filter((each) => !isRecoveryKey(system, each));
   return isOutlasted(system, key, devices);
 }
 
@@ -53,8 +53,8 @@ function isBarred(system: SystemState, key: PubKey): boolean {
  * Whether a former device may ask an admin to take it back as its person. It may not while that person has a device in
  * the store: they need no readmission, so the request would only help a thief.
  */
-export function mayAskBack(system: SystemState, device: PubKey): boolean {
-  return !isBarred(system, device) && system.devicesOf(device).length === 0;
+export function mayRequestReadmission(system: SystemState, device: PubKey): boolean {
+  return !isBarredFromReturn(system, device) && system.devicesOf(device).length === 0;
 }
 
 /**
@@ -64,45 +64,45 @@ export function mayAskBack(system: SystemState, device: PubKey): boolean {
  */
 export function returningKeyOf(system: SystemState, member: PubKey): PubKey | undefined {
   if (presentKeys(system, member).length > 0) return undefined;
-  const keys = lastingKeys(system, member).filter((key) => !hasGoneAlone(system, key));
-  return keys.find((key) => !isPhrase(system, key)) ?? keys[0];
+  const keys = devicesAndRecoveryKeys(system, member).filter((key) => !isOutIndividually(system, key));
+  return keys.find((key) => !isRecoveryKey(system, key)) ?? keys[0];
 }
 
 /** Whether the key has left or was removed without its person. */
-export function hasGoneAlone(system: SystemState, key: PubKey): boolean {
+export function isOutIndividually(system: SystemState, key: PubKey): boolean {
   const change = system.isFormerMember(key) ? system.lastChangeOf(key) : undefined;
   // A key can also be former because the revocation of another key has undone its admission. It has then neither left
   // nor been removed.
   if (change?.kind !== "revocation") return false;
 
-  if (isRemovedAlone(system, key)) return true;
+  if (isRemovedIndividually(system, key)) return true;
 
-  const hasSteppedDown = isStepDown(system, change) || isBinding(system, key, change);
-  return hasSteppedDown && isOutlasted(system, key, lastingKeys(system, key));
+  const hasSteppedDown = isStepDown(system, change) || finalizesStepDown(system, key, change);
+  return hasSteppedDown && isOutlasted(system, key, devicesAndRecoveryKeys(system, key));
 }
 
 /**
  * `isOfDevice` marks the removal of a single key of any kind. Every ending counts, because a device may be reported
  * stolen after its person was removed.
  */
-function isRemovedAlone(system: SystemState, key: PubKey): boolean {
+function isRemovedIndividually(system: SystemState, key: PubKey): boolean {
   return endingsOf(system, key).some(
-    (each) => revokeOf(system, each)?.isOfDevice === true && !isBinding(system, key, each),
+    (each) => revokeOf(system, each)?.isOfDevice === true && !finalizesStepDown(system, key, each),
   );
 }
 
 /** Whether the key has gone with its whole person, and no other person has removed any key of that person. */
-export function hasLeft(system: SystemState, member: PubKey): boolean {
-  if (endingsOf(system, member).length === 0 || hasGoneAlone(system, member)) return false;
+export function hasPersonLeft(system: SystemState, member: PubKey): boolean {
+  if (endingsOf(system, member).length === 0 || isOutIndividually(system, member)) return false;
 
   const person = system.personOf(member);
   // A person that leaves revokes most of its keys itself. A binding may come from anybody, but only repeats a step
   // down.
   const isOwnWill = (key: PubKey, ending: weaver.Revocation): boolean =>
     isStepDown(system, ending) ||
-    isBinding(system, key, ending) ||
+    finalizesStepDown(system, key, ending) ||
     equalBytes(system.personOf(ending.by as PubKey), person);
-  return lastingKeys(system, member).every(
+  return devicesAndRecoveryKeys(system, member).every(
     (key) => system.isFormerMember(key) && endingsOf(system, key).every((each) => isOwnWill(key, each)),
   );
 }
@@ -110,7 +110,7 @@ export function hasLeft(system: SystemState, member: PubKey): boolean {
 /** Whether the person is out, and a device of theirs has left to delete their account. A later grant outdates that. */
 export function hasDeletedAccount(system: SystemState, member: PubKey): boolean {
   if (presentKeys(system, member).length > 0) return false;
-  const keys = lastingKeys(system, member);
+  const keys = devicesAndRecoveryKeys(system, member);
   const grants = keys.flatMap((key) => system.standingOf(key)?.terms ?? []);
   const isFinal = ({ id }: Change): boolean => {
     const op = system.op(id as IntentionId)?.op?.op;
@@ -124,8 +124,8 @@ export function hasDeletedAccount(system: SystemState, member: PubKey): boolean 
  * Whether the person has left, and has done so on this device. Only this device steps down then. The others are
  * revoked, and any of those may be stolen.
  */
-export function hasLeftOn(system: SystemState, device: PubKey): boolean {
-  return hasLeft(system, device) && endingsOf(system, device).every((each) => isStepDown(system, each));
+export function hasPersonLeftOn(system: SystemState, device: PubKey): boolean {
+  return hasPersonLeft(system, device) && endingsOf(system, device).every((each) => isStepDown(system, each));
 }
 
 /**
@@ -138,13 +138,13 @@ function isOutlasted(system: SystemState, key: PubKey, others: readonly PubKey[]
   const outlasts = (other: PubKey): boolean => {
     const isPresent = !system.isFormerMember(other);
     if (end === undefined || isPresent) return true;
-    if (isPhrase(system, key) && !isPhrase(system, other)) return false;
+    if (isRecoveryKey(system, key) && !isRecoveryKey(system, other)) return false;
 
     // A former key without an ending has no grant that counts. If `key` is a device, such a key has not outlasted it.
     // If both are phrases, `key` counts as replaced, because a thief with the old phrase can backdate a step down, and
     // so cancel the admission of the new one.
     const [otherEnd] = endingsOf(system, other);
-    if (otherEnd === undefined) return isPhrase(system, key);
+    if (otherEnd === undefined) return isRecoveryKey(system, key);
     return compareBytes(otherEnd.id, end.id) > 0;
   };
   return others.some(outlasts);
@@ -154,15 +154,15 @@ function isOutlasted(system: SystemState, key: PubKey, others: readonly PubKey[]
  * A binding has `isOfDevice` like the removal of a single key, but nobody has decided anything by it. It is recognized
  * by its cut, which names the phrase's step down.
  */
-export function isBinding(system: SystemState, key: PubKey, revocation: Change): boolean {
+export function finalizesStepDown(system: SystemState, key: PubKey, revocation: Change): boolean {
   const revoke = revokeOf(system, revocation);
-  if (revoke?.isOfDevice !== true || !isPhrase(system, key)) return false;
+  if (revoke?.isOfDevice !== true || !isRecoveryKey(system, key)) return false;
   return endingsOf(system, key).some(
     (each) => isStepDown(system, each) && revoke.tips.some((tip) => equalBytes(tip, each.id)),
   );
 }
 
-function isPhrase(system: SystemState, key: PubKey): boolean {
+function isRecoveryKey(system: SystemState, key: PubKey): boolean {
   return system.kindOf(key) === KeyKind.RECOVERY;
 }
 

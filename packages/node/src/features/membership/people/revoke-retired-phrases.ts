@@ -29,7 +29,7 @@ import { isMigrated } from "./migration/assert-migrated.ts";
 import { writeOf } from "./write-of.ts";
 
 /** Writes a binding for each former recovery key that needs one, and that this node outranks. */
-export async function bindRetiredPhrases(root: Store, random: Random): Promise<void> {
+export async function revokeRetiredPhrases(root: Store, random: Random): Promise<void> {
   const { system } = root;
   const isDue = (key: PubKey): boolean =>
     system.isFormerMember(key) &&

@@ -30,7 +30,7 @@ import { requestJoin, JOIN_PROTOCOL, type JoinGrant, type JoinRequestOptions } f
 import type { InviteToken } from "@lattice/systemstore";
 import type { Dialler, Named } from "../../../reach/dialler.ts";
 import { INVITER_HEAD_START_MS } from "../../../reach/limits.ts";
-import { explainRefusal, isKeeperIgnorant, namesFormerMember } from "./refusals.ts";
+import { explainRefusal, isKeeperMissingData, isFormerMemberRefusal } from "./refusals.ts";
 
 export interface AskOptions {
   readonly self: PubKey;
@@ -93,7 +93,7 @@ const DECISIVE_PROBLEMS = [
  * Resolves with the answer of the member that has agreed. The channel to it is closed by then, but still tells who that
  * member is, and from where it has answered.
  */
-export async function askAdmins(
+export async function requestAdmission(
   contacts: Contacts,
   options: AskOptions,
 ): Promise<{ channel: Channel; grant: JoinGrant }> {
@@ -117,14 +117,15 @@ export async function askAdmins(
         const failure = LatticeError.from(error);
         if (signal.aborted) throw error;
         if (isFinal(failure, { isInviter: peer === contacts.inviter })) {
-          if (options.hasBackup !== true || !isKeeperIgnorant(failure)) throw error;
+          if (options.hasBackup !== true || !isKeeperMissingData(failure)) throw error;
           keeperRefusal = failure;
         }
         failures.set(peer, failure);
       }
     }
     // A member's word that the person is out says more than the refusal of a keeper that has lost data.
-    if (keeperRefusal !== undefined) throw [...failures.values()].find(namesFormerMember) ?? keeperRefusal;
+    if (keeperRefusal !== undefined)
+      throw [...failures.values()].find(isFormerMemberRefusal) ?? keeperRefusal;
     throw new LatticeError("unavailable", whyNobodyAdmits(contacts, failures));
   } finally {
     // This cancels the other dials. One may succeed all the same, and its channel must not stay open.
@@ -226,8 +227,8 @@ function isRefusal({ code }: LatticeError): boolean {
 function whyNobodyAdmits(contacts: Contacts, failures: Failures): Reason {
   const errors = [...failures.values()];
   for (const code of DECISIVE_PROBLEMS) {
-    const said = errors.map(reasonOf).find((each) => codeIn(each)?.code === code);
-    if (said !== undefined) return code === "removed" ? unconfirmedRemoval(contacts, said) : said;
+    const problem = errors.map(reasonOf).find((each) => codeIn(each)?.code === code);
+    if (problem !== undefined) return code === "removed" ? unconfirmedRemoval(contacts, problem) : problem;
   }
 
   // A browser may forbid every dial, as when a page lacks the permission for the local network. The usual advice to
@@ -246,9 +247,9 @@ function whyNobodyAdmits(contacts: Contacts, failures: Failures): Reason {
 }
 
 /** A refusal by the inviter is final, so this one comes from another member, which may have missed a readmission. */
-function unconfirmedRemoval(contacts: Contacts, said: Reason): Reason {
+function unconfirmedRemoval(contacts: Contacts, problem: Reason): Reason {
   const who = hasInvite(contacts) ? "the inviter is" : "more members are";
-  return reason`${said}; if this device was readmitted since, ${advice("retry", "try again")} when ${who} online`;
+  return reason`${problem}; if this device was readmitted since, ${advice("retry", "try again")} when ${who} online`;
 }
 
 /** Lists what each contact has answered, or why it was unreachable. */

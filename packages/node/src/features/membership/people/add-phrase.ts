@@ -12,11 +12,11 @@ import { cipherOf } from "@lattice/kernel/internal";
 import { equalBytes, type PubKey, type Random } from "@lattice/model";
 import { KeyKind } from "@lattice/systemstore";
 import type { Actor } from "./actor.ts";
-import { boxTag, recoveryOf } from "./boxes.ts";
+import { boxTag, recoveryOf } from "./recovery-keys.ts";
 import { recoveryAdmission } from "./enrolment.ts";
 import { newRecoveryKey } from "./phrase/phrase.ts";
 
-export interface Adding {
+export interface PhraseAddition {
   /** The key that admits the new recovery key. */
   readonly actor: Actor;
   readonly phraseKey: Uint8Array;
@@ -42,7 +42,7 @@ export function isKnownPhrase({ system, genesisHash }: Store, phraseKey: Uint8Ar
   return recoveries.some((each) => equalBytes(each.tag, tag));
 }
 
-export function isCovered(root: Store, phraseKey: Uint8Array): boolean {
+export function canRecoverWith(root: Store, phraseKey: Uint8Array): boolean {
   return recoveryKeysFor(root, phraseKey).some((key) => root.roster.can(key, "read"));
 }
 
@@ -51,14 +51,14 @@ export function isCovered(root: Store, phraseKey: Uint8Array): boolean {
  * one cannot remove the present devices. If it could, a thief with one device could add a phrase, and remove all
  * others.
  */
-export async function addPhrase(root: Store, { actor, phraseKey, random }: Adding): Promise<void> {
+export async function addPhrase(root: Store, { actor, phraseKey, random }: PhraseAddition): Promise<void> {
   const recovery = newRecoveryKey(phraseKey, random);
-  if (isCovered(root, phraseKey)) return;
+  if (canRecoverWith(root, phraseKey)) return;
 
   const { genesisHash, system, author } = root;
   // A key can give no higher role than its own, so the new one gets that of the actor.
-  const seat = { genesisHash, person: system.personOf(author), role: system.roleNow(actor.key) };
-  const ids = await actor.write([recoveryAdmission(recovery, seat, phraseKey)]);
+  const placement = { genesisHash, person: system.personOf(author), role: system.roleNow(actor.key) };
+  const ids = await actor.write([recoveryAdmission(recovery, placement, phraseKey)]);
   for (const id of ids) assertEffect(root, { id });
 
   // The phrase opens an encrypted store only through an encryption key that is made after its admission. This waits for

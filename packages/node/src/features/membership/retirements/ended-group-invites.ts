@@ -15,14 +15,14 @@ import type { weaver } from "@lattice/proto";
 import { KeyKind, Role, type SystemState } from "@lattice/systemstore";
 import { CUT_WARNING_MS } from "../../../limits.ts";
 import { grantsOf, isSamePerson } from "../members/key-checks.ts";
-import { linkEnded, type LinkEnding } from "../members/preview/ending-links.ts";
+import { groupInviteEnded, type GroupInviteEnding } from "../members/preview/group-invite-warnings.ts";
 import { timeOf } from "../members/revocations.ts";
-import { closingsOf } from "../people/closings.ts";
+import { closingsOf } from "../people/invite-closing.ts";
 import { presentKeys } from "../people/grants.ts";
-import { isBinding } from "../people/has-gone-alone.ts";
+import { finalizesStepDown } from "../people/former-keys.ts";
 
 /** Returns at most one warning. */
-export function endedLinks({ system, roster, author }: Store, nowMs: number): Reason[] {
+export function endedGroupInviteWarnings({ system, roster, author }: Store, nowMs: number): Reason[] {
   if (!roster.can(author, "admin")) return [];
 
   // `links` are the invites for groups that have not expired, and have places left: `usedBy` is empty until the last
@@ -34,22 +34,24 @@ export function endedLinks({ system, roster, author }: Store, nowMs: number): Re
   if (links.length === 0 || links.some(({ revoked }) => !revoked)) return [];
 
   const demoted = links.flatMap((link) => demotedHolders(system, link, nowMs)).at(-1);
-  if (demoted !== undefined) return [linkEnded(system.personName(demoted), "lower-role")];
+  if (demoted !== undefined) return [groupInviteEnded(system.personName(demoted), "lower-role")];
 
   const endsLink = ({ id }: weaver.Revocation): boolean =>
     links.some(({ key }) => wasOpenAt(system, key as PubKey, id));
   for (const key of system.allKeys()) {
     const removal = recentRemovals(system, key, nowMs).find(endsLink);
-    if (removal !== undefined) return [linkEnded(system.personName(key), endingBy(system, key, removal))];
+    if (removal !== undefined)
+      return [groupInviteEnded(system.personName(key), endingBy(system, key, removal))];
   }
   return [];
 }
 
 /** Chooses the cause that the warning names: one device was removed, the person has left, or they were removed. */
-function endingBy(system: SystemState, key: PubKey, removal: weaver.Revocation): LinkEnding {
+function endingBy(system: SystemState, key: PubKey, removal: weaver.Revocation): GroupInviteEnding {
   // A recovery key that has given up its role is also revoked, possibly by another person, so that it cannot backdate a
   // write. That is a *binding*. It still counts as the will of the key's own person.
-  const isOwnWill = isSamePerson(system, removal.by as PubKey, key) || isBinding(system, key, removal);
+  const isOwnWill =
+    isSamePerson(system, removal.by as PubKey, key) || finalizesStepDown(system, key, removal);
   if (isOwnWill) return presentKeys(system, key).length > 0 ? "device-removal" : "leaving";
   const op = system.op(removal.id as IntentionId)?.op?.op;
   return op?.oneofKind === "revoke" && op.revoke.isOfDevice === true ? "device-removal" : "removal";

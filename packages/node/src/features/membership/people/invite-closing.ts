@@ -32,7 +32,7 @@ import type { Step } from "./key-chain.ts";
 import { isForDevice } from "./key-invites.ts";
 import { level3Closing } from "./migration/level-3-closing.ts";
 import type { RootView } from "./root-view.ts";
-import { ticketClosing, ticketTermsOf } from "./tickets.ts";
+import { ticketClosing, ticketTermsOf } from "./ticket-closing.ts";
 
 interface Withdrawal {
   readonly random: Random;
@@ -118,17 +118,18 @@ export function needsClosing(
 
 /**
  * The ops that close an invite. They keep the uses that have arrived first. A thief's use may be among those, so they
- * also keep the admissions of the `spared` keys, which the caller wants to stay.
+ * also keep the admissions of the `keptDevices` keys, which the caller wants to stay.
  */
 export function closingSteps(
   root: Store,
   key: PubKey,
   random: Random,
-  spared: readonly PubKey[] = [],
+  keptDevices: readonly PubKey[] = [],
 ): Step[] {
   const steps: Step[] = [];
-  if (ticketTermsOf(root.system, key).length > 0) steps.push(...ticketClosing(root, key, { random, spared }));
-  if (isLevel3Invite(root.system, key)) steps.push(level3Closing(root, key, { random, spared }));
+  if (ticketTermsOf(root.system, key).length > 0)
+    steps.push(...ticketClosing(root, key, { random, keptDevices }));
+  if (isLevel3Invite(root.system, key)) steps.push(level3Closing(root, key, { random, keptDevices }));
   return steps;
 }
 

@@ -16,7 +16,7 @@ import { actorOf } from "../people/actor.ts";
 import { admission } from "../people/enrolment.ts";
 import { keysOfPhrase } from "../people/phrase/phrase.ts";
 import type { People } from "../people/people.ts";
-import { isKnownPhrase } from "../people/phrases.ts";
+import { isKnownPhrase } from "../people/add-phrase.ts";
 
 interface Arrival {
   readonly people: People;
@@ -28,7 +28,7 @@ interface Arrival {
 }
 
 /** Returns warnings. */
-export async function arriveAsPerson(
+export async function reconcilePerson(
   root: Store,
   { people, clock, phrase, isInvited }: Arrival,
 ): Promise<Reason[]> {
@@ -45,14 +45,14 @@ export async function arriveAsPerson(
 
   // This is the public key of the node's own phrase, if it has one. A link or a recovery returns to a person that
   // exists, so only an invite adds the phrase.
-  const { phraseKey } = people.newcomer;
+  const { phraseKey } = people;
   if (!isInvited || phraseKey === undefined || system.recoveryKeyOf(author) !== undefined) return [];
   // A phrase that the store has had before may have been removed because it has leaked, so it is not added again.
   if (isKnownPhrase(root, phraseKey))
     return ["the recovery phrase no longer covers this node in this store: make a new one"];
-  // `cover` adds the phrase, and returns false if the store does not allow that now.
-  const isCovered = await people.cover(root);
-  return isCovered ? [] : ["the recovery phrase does not cover this store yet"];
+  // `addPhraseTo` adds the phrase, and returns false if the store does not allow that now.
+  const isAdded = await people.addPhraseTo(root);
+  return isAdded ? [] : ["the recovery phrase does not cover this store yet"];
 }
 
 /**
@@ -71,6 +71,6 @@ async function takeRoleOfPhrase(
   // The person may have several recovery keys, and the phrase opens only its own.
   const actor = actorOf(root, phrase, clock);
   if (!hasHigherRole(actor.key)) return;
-  const seat = { genesisHash, person: system.personOf(author), role: roster.roleOf(actor.key) };
-  await actor.write([admission(people.newcomer.signer, seat, {})]);
+  const placement = { genesisHash, person: system.personOf(author), role: roster.roleOf(actor.key) };
+  await actor.write([admission(people.profile.signer, placement, {})]);
 }

@@ -62,7 +62,7 @@ const SHAPES = {
 /** The letter of a step that fits no shape. */
 const INVALID = "?";
 
-export function isWholeEnrolment(
+export function isValidEnrolment(
   root: Store,
   bodies: readonly sync.SignedBody[],
   enrolling: Enrolling,
