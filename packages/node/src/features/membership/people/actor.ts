@@ -1,10 +1,11 @@
 /**
- * An `Actor` is a key with which this node changes the members of a root store. It is the node's own key, or another
- * one whose secret the node has for a moment, such as the recovery key that the user's phrase opens (people.md §4).
- * That key is usually the oldest of its person, so it can remove devices that the node's own key cannot. Callers plan
- * their ops once, as unsigned `Step`s, and write them with either key.
+ * Chooses the key that signs when this node changes the members of a *root*, a team's top store (people.md §4). That
+ * key is the *actor*. Usually it is the node's own key. If the user has typed their recovery phrase, it is the
+ * *recovery key* that the phrase decrypts.
  *
- * A *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user.
+ * Among the keys of one user (a *person*), an older key can remove a younger one, and the recovery key is usually the
+ * oldest. So Ben needs his phrase to remove his old laptop from his new phone. Callers plan their ops once, as unsigned
+ * `Step`s, and write them with either key.
  */
 import type { Store } from "@lattice/kernel";
 import {

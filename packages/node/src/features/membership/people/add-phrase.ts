@@ -1,11 +1,11 @@
 /**
- * Adds a recovery phrase to this node's person in a root store, and finds the keys that a phrase has there
- * (people.md §4).
+ * Adds the user's recovery phrase to one team, so that it can bring them back after the loss of all devices (people.md
+ * §4). It also says whether a team has a given phrase.
  *
- * A *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user. A phrase
- * has a *recovery key* of its own in each root. That key's admission holds its secret, encrypted for the `phraseKey`,
- * which is the public key of the phrase. The admission also holds a *tag*, a hash by which the phrase finds the key. A
- * phrase *covers* a store while its recovery key has a role there.
+ * A phrase acts in each team's top store, its *root*, through a random *recovery key*. The op that admits this key
+ * carries the key's secret, encrypted for the phrase's public key, `phraseKey`. So a node can add a phrase without
+ * knowing its words. The op also has a *tag*, a hash by which the phrase finds its key. A *person* is the group of keys
+ * of one user.
  */
 import { assertEffect, type Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -42,13 +42,14 @@ export function isKnownPhrase({ system, genesisHash }: Store, phraseKey: Uint8Ar
   return recoveries.some((each) => equalBytes(each.tag, tag));
 }
 
+/** Whether the phrase has a recovery key in this node's person that still has a role. */
 export function canRecoverWith(root: Store, phraseKey: Uint8Array): boolean {
   return recoveryKeysFor(root, phraseKey).some((key) => root.roster.can(key, "read"));
 }
 
 /**
- * Does nothing if the phrase covers the store already. A key can remove only the younger keys of its person, so the new
- * one cannot remove the present devices. If it could, a thief with one device could add a phrase, and remove all
+ * Does nothing if the phrase works in the store already. A key can remove only the younger keys of its person, so the
+ * new one cannot remove the present devices. If it could, a thief with one device could add a phrase, and remove all
  * others.
  */
 export async function addPhrase(root: Store, { actor, phraseKey, random }: PhraseAddition): Promise<void> {

@@ -2,10 +2,10 @@
  * Keeps the removal of a store's first device from undoing the creation of that store (people.md §5).
  *
  * A user can remove a device as of an earlier time, such as that of a theft, and its later writes then lose their
- * effect. This file calls those writes *cut*. If that time is too early, the removal would also cut the *founding*: the
- * first writes of the first device, which set the store up. They give it its name, its version of the protocol,
- * encryption keys, a child store, and a *keeper*, the server that stores its writes. So the time moves to the end of
- * the founding. The rules are strict, so that a thief can hide no write in it.
+ * effect. They are *cut*. If that time is too early, the removal would also cut the *founding*: the first writes of the
+ * first device, which set the store up. They give it its name, its version of the protocol, encryption keys, a child
+ * store, and a *keeper*, the server that stores its writes. So the time moves to the end of the founding. The rules are
+ * strict, so that a thief can hide no write in it.
  *
  * Say Ann creates a team on Tuesday, and removes her laptop as of Monday. The team keeps its name and its keeper.
  */

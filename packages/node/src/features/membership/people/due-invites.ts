@@ -1,14 +1,14 @@
 /**
- * Decides which invites this node should close now, without being asked (people.md §3, §6).
+ * Decides which invites this node should revoke by itself, because they are used up, cancelled or expired (people.md
+ * §3, §6). `People` asks after each sync, each join and each change of the members.
  *
- * An invite is a key, with which any holder of its token could backdate a *use*, the admission of a newcomer. A
- * *closing* is the revocation of that key, which prevents this. It keeps only the uses that its author has seen, so
- * closing too early would evict an honest newcomer. Therefore a node mostly closes right after a sync.
+ * An invite is a signing key, so anybody who has seen its token could later sign a backdated *use*, the admission of a
+ * newcomer. Revoking the key, called *closing* the invite, prevents that. But a closing keeps only the uses that its
+ * author has seen. Say Ben joins through the team's keeper, and Ann closes the invite before she has synced: Ben is
+ * out. So a node mostly closes right after a sync.
  *
- * Today's invites are *tickets*, which can only admit others. Older stores also have those of *level 3*, an earlier
- * version of the protocol. A `Term` is one grant of a role to a key. An invite's *maker*, or inviter, is the key that
- * has admitted it. A *keeper* is a server that stores and forwards a team's encrypted writes. It admits newcomers like
- * a member. The `root` is the store that holds the members.
+ * Today's invites are called *tickets*. Older stores also have those of *level 3*, an earlier version of the protocol.
+ * An invite's *maker* is the inviter, and `root` is the store that holds the members.
  */
 import type { Store } from "@lattice/kernel";
 import { compareBytes, defined, equalBytes, type PubKey } from "@lattice/model";
@@ -81,12 +81,12 @@ function isTicketDue(root: Store, facts: Facts, { lacksKeeper }: { lacksKeeper: 
   // admits people until it hears of that, so the closing waits for all keepers. A ticket for a device does not wait,
   // because an unseen user of a leaked one would stay as a device of its maker.
   const isWithdrawn = invite.revoked && (!lacksKeeper || isForDevice(system, { key }));
-  // A holder of the token can give the key a second grant. `invite` may then describe that one, with any expiry, so
-  // such a ticket counts as over.
+  // A holder of the token can give the key a second grant of a role (a `term`). `invite` may then describe that one,
+  // with any expiry, so such a ticket counts as over.
   const hasSecondGrant = system.standingOf(key)!.terms.length > 1;
   const isOver = isUsedUp || isWithdrawn || isLongExpired || hasSecondGrant;
-  const isTime = (isOwn && isUsedUp) || (isSynced && isOver);
-  if (!isTime) return false;
+  const mayCloseNow = (isOwn && isUsedUp) || (isSynced && isOver);
+  if (!mayCloseNow) return false;
 
   // A new device may be a stranger's until a closing from its own person *confirms* it. So that person owes a closing,
   // even if an admin has closed the ticket already. `needsClosing` asks only whether the ticket is still open.
@@ -103,14 +103,14 @@ function isLevel3InviteDue(root: Store, facts: Facts, { lacksPeer }: { lacksPeer
   const { system, roster, author } = root;
   const { invite, key, isOwn, isUsedUp, isSynced, isLongExpired } = facts;
   const hasInviterGone = !roster.can(invite.inviter as PubKey, "read");
-  const isTime = isOwn ? isUsedUp || isLongExpired : isLongExpired && (isUsedUp || hasInviterGone);
+  const hasWaitedEnough = isOwn ? isUsedUp || isLongExpired : isLongExpired && (isUsedUp || hasInviterGone);
   // A member that has not heard of a withdrawal may have let a newcomer in, whom a closing would evict.
   const isWithdrawn = invite.revoked && (isLongExpired || !lacksPeer);
   // A thief could go on admitting devices with an invite that a replaced recovery phrase has made. So any synced node
   // closes an invite that is withdrawn, or whose maker has lost its role, despite the risk of two closings. This
   // applies only once the store is *migrated*: an admin's node has given it today's rules.
   const isAbandoned = isSynced && isMigrated(root) && (isWithdrawn || hasMakerLostRole(system, key));
-  return (isTime || isAbandoned) && needsClosing(system, { key, closer: author });
+  return (hasWaitedEnough || isAbandoned) && needsClosing(system, { key, closer: author });
 }
 
 /**

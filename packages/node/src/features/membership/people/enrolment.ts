@@ -1,14 +1,11 @@
 /**
- * Builds the ops that admit a key to a person, and those with which a recovery phrase founds a root store
- * (people.md §1, §4).
+ * Builds the unsigned ops (`Step`s) that admit a key to a team, and the first writes of a new team whose creator has a
+ * recovery phrase (people.md §1, §4).
  *
- * A *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user, and an
- * older key can remove the younger ones. So if the creator of a store has a phrase, a new *recovery key* signs the
- * *genesis*, the store's first write. That key then admits the creator's device. The phrase can then remove that device
- * if it is stolen. The ops are returned unsigned, as `Step`s.
- *
- * The *seed* of a recovery key is its private half. No device keeps it: the log has it in a *box*, encrypted so that
- * only the phrase opens it.
+ * Among the keys of one user (a *person*), an older key can remove the younger ones. If Ann's laptop signed the store's
+ * first write, the *genesis*, nothing could remove that laptop after a theft. So a new *recovery key* signs the
+ * genesis, and then admits the laptop. No device keeps that key's secret: the op that admits it has the secret in its
+ * `box`, encrypted so that only the phrase opens it.
  */
 import { createGenesis, STORE_LEVEL, type NewGenesis, type Offered, type Store } from "@lattice/kernel";
 import { agreementOps } from "@lattice/kernel/internal";
@@ -41,7 +38,10 @@ export interface Placement {
   readonly role: Role;
 }
 
-/** The genesis of a root store that a recovery key has signed. `admit` must be called once that store is open. */
+/**
+ * The genesis of a team's top store, its *root*, that a recovery key has signed. `admit` must be called once that store
+ * is open.
+ */
 export interface Founding {
   readonly genesis: Offered;
   readonly admit: (root: Store) => Promise<unknown>;

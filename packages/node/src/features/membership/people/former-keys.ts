@@ -1,17 +1,15 @@
 /**
- * Reads from the log how a former key has gone: alone or with its whole person, and by whose will (people.md §5). A
- * *person* is the group of keys of one user. How a key has gone decides whether it returns with a *readmission*, in
- * which an admin gives the person a role again. A key that has gone *alone* may be a stolen or sold device, or a phrase
- * that has leaked.
+ * Decides which keys come back when an admin *readmits* a former member, and which former devices may ask for that
+ * (people.md §5).
  *
- * A key loses its role by a `Revoke` from another key, or by its own step down. The system table lists both as a
- * `Revocation` of one of the key's grants, which it calls terms. This file calls those that leave no role *endings*.
- * The key that a recovery phrase opens is called a *phrase* here. Ids sort by their dates, so comparing two says which
- * op is earlier.
+ * A user has several keys, together called a *person*: devices, and the *recovery keys* that their phrases open. Keys
+ * that went out together with the whole person come back together. A key that went out *individually* stays out,
+ * because it may be a stolen or sold device, or a phrase that has leaked. Say Ben removes his stolen phone, and later
+ * leaves the team. If Ann readmits him, his laptop and his phrase return, but the phone does not.
  *
- * After a phrase has stepped down, nodes write a *binding*: a revocation that keeps only the phrase's ops up to that
- * step down, so that it cannot backdate an admission. A revocation's *cut*, or `tips`, names the last ops that it
- * keeps. `devicesAndRecoveryKeys` are a person's devices and phrases, present or former, without its invites.
+ * The log does not state which case applies, so this file infers it from each key's *endings*: the ops that have left
+ * it no role. An ending is a `Revoke` by another key, or a *step down*, which the key signs itself. The table lists
+ * both as `revocations` of the key's grants, its `terms`. Ids sort by their dates.
  */
 import { compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
@@ -24,8 +22,8 @@ interface Change {
 }
 
 /**
- * The keys that the readmission of this member brings back. A key that has gone alone returns only if `member` is that
- * very key. It then returns without the others, unless it was its person's last device, and has stepped down.
+ * The keys that the readmission of this member brings back. A key that is out individually returns only if `member` is
+ * that very key. It then returns without the others, unless it was its person's last device, and has stepped down.
  */
 export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
   if (isBarredFromReturn(system, member)) return [member];
@@ -35,8 +33,8 @@ export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
 }
 
 /**
- * Whether the key has gone alone, and may not ask to come back for its person. A phrase may not, and neither may a
- * device that another key has removed.
+ * Whether the key is out individually, and may not ask to come back for its person. A recovery key may not, and neither
+ * may a device that another key has removed.
  *
  * Say Ben leaves without his oldest phrase, which therefore stays in the store. His laptop steps down alone, and may
  * ask, because it was his last device. His phone, which had stepped down earlier, may not. Otherwise a thief could sign
@@ -59,8 +57,8 @@ export function mayRequestReadmission(system: SystemState, device: PubKey): bool
 
 /**
  * A key whose readmission brings the whole person back. A device is preferred, because the lists of former members have
- * only devices, and callers look the key up there. Undefined if the person is present, or if all its keys have gone
- * alone.
+ * only devices, and callers look the key up there. Undefined if the person is present, or if all its keys are out
+ * individually.
  */
 export function returningKeyOf(system: SystemState, member: PubKey): PubKey | undefined {
   if (presentKeys(system, member).length > 0) return undefined;
@@ -96,14 +94,13 @@ export function hasPersonLeft(system: SystemState, member: PubKey): boolean {
   if (endingsOf(system, member).length === 0 || isOutIndividually(system, member)) return false;
 
   const person = system.personOf(member);
-  // A person that leaves revokes most of its keys itself. A binding may come from anybody, but only repeats a step
-  // down.
-  const isOwnWill = (key: PubKey, ending: weaver.Revocation): boolean =>
+  // A person that leaves revokes most of its keys itself. Anybody may finalize a step down, which decides nothing new.
+  const isVoluntary = (key: PubKey, ending: weaver.Revocation): boolean =>
     isStepDown(system, ending) ||
     finalizesStepDown(system, key, ending) ||
     equalBytes(system.personOf(ending.by as PubKey), person);
   return devicesAndRecoveryKeys(system, member).every(
-    (key) => system.isFormerMember(key) && endingsOf(system, key).every((each) => isOwnWill(key, each)),
+    (key) => system.isFormerMember(key) && endingsOf(system, key).every((each) => isVoluntary(key, each)),
   );
 }
 
@@ -114,8 +111,8 @@ export function hasDeletedAccount(system: SystemState, member: PubKey): boolean 
   const grants = keys.flatMap((key) => system.standingOf(key)?.terms ?? []);
   const isFinal = ({ id }: Change): boolean => {
     const op = system.op(id as IntentionId)?.op?.op;
-    const saysSo = op?.oneofKind === "stepDown" && op.stepDown.deletesAccount === true;
-    return saysSo && grants.every((grant) => compareBytes(grant.id, id) < 0);
+    const deletesAccount = op?.oneofKind === "stepDown" && op.stepDown.deletesAccount === true;
+    return deletesAccount && grants.every((grant) => compareBytes(grant.id, id) < 0);
   };
   return keys.some((key) => endingsOf(system, key).some(isFinal));
 }
@@ -151,8 +148,9 @@ function isOutlasted(system: SystemState, key: PubKey, others: readonly PubKey[]
 }
 
 /**
- * A binding has `isOfDevice` like the removal of a single key, but nobody has decided anything by it. It is recognized
- * by its cut, which names the phrase's step down.
+ * Whether this is the revocation that nodes write by themselves after a recovery key has stepped down, so that the key
+ * cannot backdate an op. It has `isOfDevice` like the removal of a single key. It is recognized by its `tips`, the last
+ * ops that it lets count, which include the step down.
  */
 export function finalizesStepDown(system: SystemState, key: PubKey, revocation: Change): boolean {
   const revoke = revokeOf(system, revocation);

@@ -1,5 +1,6 @@
 /**
- * Lists the keys of a person, and makes the op that gives one of them a role (people.md §1, §5).
+ * Lists the keys of a user, and builds the op that gives one of them a role, for promotions and for the return of
+ * former members (people.md §1, §5).
  *
  * A *person* is the group of keys of one user: devices, invites, and the *recovery keys* that a phrase opens. A *grant*
  * is an op that gives one key a role. So a promotion, or the return of a former member, takes one grant for each key. A

@@ -1,20 +1,17 @@
 /**
- * Ends invites (people.md §3, §6).
+ * Ends an invite when a user cancels it, when it is used up or expired, or when a member who knows it is removed
+ * (people.md §3, §6).
  *
- * An invite is a key with a role, and everybody who has seen its token has that key. Such a holder could backdate a
- * use, even after the invite is used up, withdrawn or expired. A *use* is the admission of a newcomer with that key.
- * There are two ways to end an invite:
+ * An invite is a signing key, and everybody who has seen its token has that key. Its holder chooses the date of each
+ * *use*, the op that admits a newcomer. So there are two ways to end an invite:
  *
- *   To *withdraw* it only makes members refuse it from now on. A backdated use would still count.
- *   To *close* it is to revoke its key. The revocation's *cut* names the uses that count, and all others do not.
+ * - To *withdraw* it makes members refuse it from now on. That evicts nobody, but a backdated use would still count.
+ * - To *close* it is to revoke its key. The revocation's `cut` lists the uses that count, so none can be added later.
+ *   But it evicts a newcomer whom this node has not heard of, so it is best written after a sync.
  *
- * A key *outranks* the keys that it may revoke. Those are the younger keys of its own person and, for an admin or
- * owner, all with a lower role, or with the same role from a later grant. Only a key that outranks an invite can close
- * it. The `root` is the store that holds the members.
- *
- * Today's invites are *tickets*, which can only admit others. Older stores also have invites of *level 3*, an earlier
- * version of the protocol, whose closings follow other rules. A `Term` is one grant of a role to a key. A holder can
- * give the key further grants, so one key may need both kinds of closing.
+ * A node can close only an invite that it *outranks*, that is, may revoke. Today's invites are called *tickets*. Older
+ * stores also have those of *level 3*, an earlier version of the protocol, which are closed in another way. A `Term` is
+ * one grant of a role to a key. A holder can give the key further grants, so one key may need both kinds of closing.
  */
 import type { Store } from "@lattice/kernel";
 import { LatticeError, equalBytes, type IntentionId, type PubKey, type Random } from "@lattice/model";

@@ -1,6 +1,6 @@
 /**
- * Decides whether a recovery phrase gets this node into its imported copy of a store. `recoverFromCopy` gathers the
- * facts, and acts on the verdict.
+ * Decides whether a recovery phrase gets this node into a store when no member can admit it, and it has only a copy,
+ * such as an imported backup. `recoverFromCopy` gathers the facts, and acts on the verdict.
  *
  * A *person* is the group of keys of one user. Their phrase opens a *recovery key*, which can admit a device. In an
  * encrypted store, the phrase also gives this node the keys to read it.

@@ -1,15 +1,13 @@
 /**
- * Writes to a root store with a key that is not this node's: that of an invite, or a recovery key (people.md §3, §4).
+ * Signs writes with a key that is not this node's own: that of an invite during a join, or the *recovery key* that a
+ * user's phrase opens (people.md §3, §4).
  *
- * A *root* is a store without a parent, which holds the members. An *intention* is one signed write, and a key's
- * *chain* is the sequence of its intentions. An intention *cites* others by naming them as its parents. A node's own
- * writes are *unsent* until a peer may see them, and until then it can *redate* them: correct their dates, which
- * changes their ids.
+ * A store signs only with the node's key. So these functions find the end of the other key's *chain*, the sequence of
+ * its writes, sign further writes (*intentions*), and add them to the log as if a peer had sent them. In a join, the
+ * work is shared: the member finds the end, the joining node signs, and the member adds the result to its log.
  *
- * The kernel signs only with the node's own key. So these functions find the end of the other key's chain, sign
- * intentions that continue it, and add them to the log as if a peer had sent them. In a join, only the *newcomer*, the
- * node that joins, has the key: the member finds the end, the newcomer signs, and the member adds the result to its
- * log.
+ * A write *cites* others by naming them as its parents. A node's own writes are *unsent* until a peer may see them.
+ * Until then it can *redate* them, which changes their ids.
  */
 import type { Offered, Store } from "@lattice/kernel";
 import {

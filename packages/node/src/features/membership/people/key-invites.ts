@@ -1,5 +1,5 @@
 /**
- * Makes and reads invites (people.md §3, §6).
+ * Builds the op that creates an invite, and reads back whom an invite admits (people.md §3, §6).
  *
  * The secret in an invite's token is the private half of a key. The inviter admits that key with the invite's role, and
  * the node that joins, the *newcomer*, signs its own admission with it.

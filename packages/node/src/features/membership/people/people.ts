@@ -1,16 +1,13 @@
 /**
- * The person that this node belongs to (people.md). Service.
+ * Keeps the user's name and recovery phrase the same in all teams of this node (people.md). Service.
  *
- * A *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user there:
- * devices, invites, and the *recovery keys* that a recovery phrase opens. This feature saves two facts about its
- * person, for all stores: the name, and the public key of the phrase, but not the phrase itself. A phrase *covers* a
- * store while it has a recovery key there. Without being asked, this feature also writes the name and a recovery key to
- * stores that lack them, and ends the invites that are over.
+ * A team's top store, its *root*, knows a user as a *person*: a group of keys. Those are devices, invites, and the
+ * *recovery keys* that a phrase opens. The node saves the name and the phrase's public key, but never the phrase. It
+ * writes the name and a recovery key to each root that lacks them, so that the phrase can bring the user back after the
+ * loss of all devices. Messages say that the phrase then *covers* the store.
  *
- * An invite is a key too. To *withdraw* it only makes members refuse it. To *close* it is to revoke its key. A
- * revocation names the key's last writes that count, and *cuts* all others: they lose their effect. A store of an
- * earlier release is *migrated* once an admin's node has given it today's rules. Until then, it takes no new phrase or
- * device.
+ * After joins and syncs, this feature also revokes, or *closes*, the invites that are over. A store of an earlier
+ * release takes no new phrase or device until an admin's node has updated, or *migrated*, it.
  */
 import type { Store } from "@lattice/kernel";
 import {
@@ -80,6 +77,12 @@ export class People implements NodeFeature {
   /** The name of the person. Empty if none was set. */
   get name(): string {
     return this.#options.inventory.setting("person") ?? "";
+  }
+
+  /** The public key of the recovery phrase. Undefined if the node has no phrase. */
+  get phraseKey(): Uint8Array | undefined {
+    const hex = this.#options.inventory.setting("phrase-key");
+    return hex ? fromHex(hex) : undefined;
   }
 
   get hasPhrase(): boolean {
@@ -227,10 +230,10 @@ export class People implements NodeFeature {
   }
 
   async onSystemChanged(store: Store): Promise<void> {
-    if (!mayWriteUnasked(store)) return;
+    if (!mayWriteAutomatically(store)) return;
 
-    // A store lacks the person's name if it had no people before, or if a revocation has cut the op that set it. Both
-    // checks come before the first write. If one threw after a write had started, nothing would await that write.
+    // A store lacks the person's name if it had no people before, or if a revocation has undone the op that set it.
+    // Both checks come before the first write. If one threw after a write had started, nothing would await that write.
     const lacksName = !store.system.isPersonNamed(store.author);
     const lacksPhrase = this.#lacksPhrase(store);
     await Promise.all([
@@ -241,21 +244,20 @@ export class People implements NodeFeature {
   }
 
   /**
-   * Revokes the keys of the invites that are over, so that no holder of a token can backdate a use. That cuts the uses
-   * which this node has not seen, so most invites wait until it has just synced.
+   * Revokes the keys of the invites that are over, so that no holder of a token can backdate a use. That undoes the
+   * uses which this node has not seen, so most invites wait until it has just synced.
    *
-   * After a sync, it also *binds* the recovery keys that have given up their role, such as those of replaced phrases.
-   * That is a revocation too, against backdating, and waits for the same reason.
+   * After a sync, it also revokes the recovery keys of replaced phrases, which could backdate an op too.
    */
   async #closeInvites(root: Store, { isSynced }: { isSynced: boolean }): Promise<unknown> {
     const { clock, random, connector, membership } = this.#options;
-    if (!mayWriteUnasked(root)) return;
+    if (!mayWriteAutomatically(root)) return;
 
     // A *keeper*, a server that stores the team's encrypted writes, lets people in too. If a keeper or a member is not
-    // in sync, it may have uses that this node has not seen. The closing of a withdrawn invite may then wait.
-    const isApart = (key: PubKey): boolean => connector.session(root, key)?.isSame !== true;
-    const lacksKeeper = membership.keepersOf(root).some(isApart);
-    const lacksPeer = membership.peersOf(root).some(isApart);
+    // in sync, it may have uses that this node has not seen. The closing of a cancelled invite may then wait.
+    const isOutOfSync = (key: PubKey): boolean => connector.session(root, key)?.isSame !== true;
+    const lacksKeeper = membership.keepersOf(root).some(isOutOfSync);
+    const lacksPeer = membership.peersOf(root).some(isOutOfSync);
     const due = dueInvites(root, isSynced ? clock.now() : undefined, { lacksKeeper, lacksPeer });
     // An empty list writes nothing.
     const closing = ownActor(root).write(due.flatMap((key) => closingSteps(root, key, random)));
@@ -286,11 +288,6 @@ export class People implements NodeFeature {
   #hasOtherPhrase(phraseKey: Uint8Array): boolean {
     const own = this.phraseKey;
     return own !== undefined && !equalBytes(own, phraseKey);
-  }
-
-  get phraseKey(): Uint8Array | undefined {
-    const hex = this.#options.inventory.setting("phrase-key");
-    return hex ? fromHex(hex) : undefined;
   }
 }
 
@@ -327,7 +324,7 @@ function devicesWithLowerRole(root: Store): Reason[] {
 
 /** Whether this node's person shows under this name, because of an op that counts. */
 function hasName({ system, author }: Store, name: string): boolean {
-  // The name may also show although its op is cut. It is then written again.
+  // The name may also show although a revocation has undone its op. It is then written again.
   const counts =
     system.isPersonNamed(author) || system.keysOf(author).some((key) => system.deviceName(key) === name);
   return counts && system.personName(author) === name;
@@ -338,7 +335,7 @@ function hasName({ system, author }: Store, name: string): boolean {
  * because a reader may write about its own person too. After the restore of a backup, the node may lack some of its own
  * writes, and a new one would conflict with them.
  */
-function mayWriteUnasked({ system, gate, author }: Store): boolean {
+function mayWriteAutomatically({ system, gate, author }: Store): boolean {
   return (
     system.hasPeople() && system.isMember(author) && !gate.check("device-write") && !gate.find("restored")
   );

@@ -1,13 +1,13 @@
 /**
- * Replaces the recovery phrase of this node's person in all its root stores (people.md §4). Service.
+ * Replaces the user's recovery phrase in all their teams, as after the old one has leaked (people.md §4). Service.
  *
- * A *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user. A phrase
- * has a *recovery key* in each root, and *covers* the store while that key has a role. In each store, the new phrase
- * gets a key first, and then the old keys end.
+ * A phrase acts through one *recovery key* in each team's top store, its *root*. Messages say that it *covers* the
+ * store while that key has a role. In each store, the new phrase gets a key first, and then the old keys end, so the
+ * user is never without a phrase. A store in which that fails does not stop the others.
  *
- * This node can revoke only a key that it *outranks*, which usually means a key that came after this device. Any other
- * must *step down*: give up its role with an op of its own, which needs the old phrase. A store in which that fails
- * does not stop the others.
+ * Among the keys of one user (a *person*), a device can revoke only those that it *outranks*, which usually means
+ * younger ones. An older recovery key must *step down*: give up its role with an op of its own, which needs the old
+ * phrase.
  */
 import { writeRevocation, type Store } from "@lattice/kernel";
 import {
@@ -121,7 +121,7 @@ export async function retireKeys(
     // A revocation is preferred, because it has a *cut*: it names the key's last writes that count. A step down has
     // none, so a backdated op would still count.
     if (roster.mayRevoke(author, key)) {
-      // `isOfDevice` says that the key goes alone, and stays out if its person is ever readmitted. A recovery key has
+      // `isOfDevice` says that only this key goes, and stays out if its person is ever readmitted. A recovery key has
       // no role in child stores, so they need no cuts.
       await writeRevocation(root, { ...ending, children: [], isOfDevice: true });
     } else if (equalBytes(actor.key, key)) {
@@ -136,7 +136,7 @@ export async function retireKeys(
         );
     } else {
       const name = shortForm(key);
-      // The *seniors* are other devices or people that can revoke the key.
+      // This names another device or person that can revoke the key.
       const seniors = askSeniorsAdvice(root, [key]);
       const otherwise = seniors ? reason`${seniors} to remove it and keep your devices` : COPY_WITHOUT;
       leftToDo.push(

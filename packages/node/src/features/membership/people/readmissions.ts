@@ -1,11 +1,13 @@
 /**
- * Recognizes people who come back to a root store after they have left or were removed (people.md §5).
+ * Recognizes a former member who asks to join again, so that they return as the same person, and can still edit their
+ * rows (people.md §5). An admin must agree, by giving their former keys a role again. That is a *readmission*.
  *
- * A former member may ask to join on a device that the store has never seen. It is then known only by the *tag* of its
- * recovery phrase: a hash that the request carries, and that the log has beside each *recovery key*, the key that a
- * phrase opens. A *person* is the group of keys of one user, and a *root* is the store that holds the members. A `Term`
- * is one grant of a role to a key. A *readmission* is an admin's grant that brings a former key back. A grant is *cut*,
- * and does not count, if its author was removed as of an earlier time.
+ * Say Ben has left, and later asks from a new laptop, which the store has never seen. His request carries the *tag* of
+ * his recovery phrase, a hash. The log has the same tag beside the *recovery key* that his phrase opens, and so shows
+ * who he was.
+ *
+ * A *person* is the group of keys of one user. A `Term` is one grant of a role to a key. A grant is *cut*, and does not
+ * count, if its author was removed as of an earlier time.
  */
 import { equalBytes, type PubKey } from "@lattice/model";
 import { KeyKind, remainingRole, Role, type SystemState } from "@lattice/systemstore";

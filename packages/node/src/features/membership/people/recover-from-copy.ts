@@ -2,7 +2,7 @@
  * Recovers a person on this node without any other member, from a copy of the store that the node has imported
  * (people.md §4).
  *
- * The user's recovery phrase opens a *recovery key*, whose secret is in the log, in an encrypted *box*. That key admits
+ * The user's recovery phrase opens a *recovery key*, whose encrypted secret is in the log, as `sealed`. That key admits
  * this node as a device of its *person*, the group of that user's keys, in this node's own copy. A join does this as a
  * last resort, because the members know nothing of the new device until it reaches one of them.
  */
@@ -29,7 +29,7 @@ export async function recoverFromCopy(
   const verdict = judgeCopy({
     knowsNode: system.admissionOf(author) !== undefined,
     isLocked: root.gate.find("locked") !== undefined,
-    // A forged box could open to some other key. That does no harm here, because this fact makes no key sign.
+    // A forged `sealed` could open to some other key. That does no harm here, because this fact makes no key sign.
     isOwnPhrase: recoveryKeysOf(system, author).some(({ sealed }) => openBox(keys, sealed, genesisHash)),
     opensKey: actor !== undefined,
   });

@@ -1,14 +1,13 @@
 /**
- * Finds the recovery keys in a root store, with their boxes (people.md §4).
+ * Looks up the recovery keys in a team's log, when a user types a recovery phrase or a new device asks to recover with
+ * one (people.md §4).
  *
- * A *recovery key* admits new devices to its person, and no device holds it. The op that admits the key has a *box*
- * instead, with two parts. `sealed` is the key's secret, encrypted so that only the person's recovery phrase opens it.
- * `tag` is a hash by which the holder of the phrase finds the box. A key may have been admitted several times, also by
- * a hostile admin, so this file chooses the admission to trust.
+ * A *recovery key* admits new devices to its *person*, the group of keys of one user. No device holds its secret. The
+ * op that admits the key carries the secret instead, encrypted so that only the phrase opens it. That part of the op is
+ * the `box`: `sealed` is the encrypted secret, and `tag` is a hash by which the holder of the phrase finds it.
  *
- * A *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user. A key is
- * *present* while it has a role. An admission is *cut*, and no longer *counts*, if its author was removed as of an
- * earlier time.
+ * A key may have been admitted several times, also by a hostile admin, so this file chooses the admission to trust. An
+ * admission no longer *counts* if its author was removed as of an earlier time. A key is *present* while it has a role.
  */
 import {
   bytesKey,
@@ -84,9 +83,9 @@ function readRecovery(system: SystemState, key: PubKey): Recovery | undefined {
   // The earliest admission is the last resort, because any former admin can date one of its own before the true one.
   const earliest = admitIn(system.op(system.admissionOf(key)!)?.op);
 
-  // If the admission with the box was cut and an admin has admitted the key again, the admission that counts has no
-  // box. The box then comes from an admission by the key's own person. If no admission counts, the key has no person,
-  // so only the earliest admission is left.
+  // If the admission with the box no longer counts and an admin has admitted the key again, the admission that counts
+  // has no box. The box then comes from an admission by the key's own person. If no admission counts, the key has no
+  // person, so only the earliest admission is left.
   const box = trusted?.box ?? (trusted && boxFromOwnPerson(system, key)) ?? earliest?.box;
   const consent = (trusted ?? earliest)?.consent;
   return box && consent && { key, consent, ...box };

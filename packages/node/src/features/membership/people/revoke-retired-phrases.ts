@@ -1,20 +1,14 @@
 /**
- * Revokes the recovery keys that have only stepped down (people.md §4). `People` calls it after each sync of a *root*,
- * the store that holds a team's members.
+ * Keeps a thief from using a recovery phrase after its user has replaced it or has left (people.md §4). This runs after
+ * each sync of a *root*, the store that holds a team's members, and before an invite for a group is made.
  *
- * A recovery phrase opens a *recovery key* in each store. When the phrase is replaced, or its person leaves, that key
- * *steps down*: it gives up its role with an op of its own. But a step down applies only to ops with a later date, and
- * an author chooses its own dates. For example:
+ * A phrase acts in a store through its *recovery key*. When the phrase is retired, that key *steps down*: it gives up
+ * its role with an op of its own. But a step down applies only to ops with a later date, and an author chooses its own
+ * dates. So any node that may revoke the key does that too:
  *
  * 1. Ben's phrase leaks. On Tuesday he replaces it, and the old key steps down.
- * 2. On Friday, a thief uses the old key to admit a device, and dates that op Monday. It would count.
- * 3. But Ann's node has written a *binding* on Tuesday: a revocation of the old key, which keeps only the ops that
- *    had arrived up to the step down. So the thief's op has no effect.
- *
- * A revocation's *cut* names the last writes of the revoked key that still count. Those writes are its *tips*. A key
- * *outranks* the keys that it may revoke. Those are the younger keys of its own person and, for an admin or owner, all
- * with a lower role, or with the same role from a later grant. Any node that outranks the recovery key writes a
- * binding.
+ * 2. Ann's node revokes the old key. The revocation names the key's last ops that count, its *cut* or `tips`.
+ * 3. On Friday, a thief admits a device with the old key, and dates that op Monday. It is not in the cut, and is void.
  *
  * A `Term` is one grant of a role to a key. Its `revocations` include the steps down, which have no cut.
  */
@@ -28,21 +22,21 @@ import { systemStep, type Step } from "./key-chain.ts";
 import { isMigrated } from "./migration/assert-migrated.ts";
 import { writeOf } from "./write-of.ts";
 
-/** Writes a binding for each former recovery key that needs one, and that this node outranks. */
+/** Revokes each recovery key that has only stepped down, if this node may revoke it. */
 export async function revokeRetiredPhrases(root: Store, random: Random): Promise<void> {
   const { system } = root;
   const isDue = (key: PubKey): boolean =>
     system.isFormerMember(key) &&
     system.standingOf(key)!.terms.some(({ kind }) => kind === KeyKind.RECOVERY) &&
-    unboundTerms(root, key).length > 0;
+    steppedDownTerms(root, key).length > 0;
   // A store of an earlier release is *migrated* once an admin's node has given it today's rules. Only then can a phrase
-  // be replaced there, so bindings wait for that.
+  // be replaced there, so this waits for that.
   const due = isMigrated(root) ? system.allKeys().filter(isDue) : [];
   // An empty list writes nothing.
-  await ownActor(root).write(due.map((key) => binding(root, key, random)));
+  await ownActor(root).write(due.map((key) => revocationOf(root, key, random)));
 }
 
-function binding(root: Store, member: PubKey, random: Random): Step {
+function revocationOf(root: Store, member: PubKey, random: Random): Step {
   const tips = keptTips(root, member);
   const revocation = {
     member,
@@ -87,26 +81,29 @@ function keptTips(root: Store, member: PubKey): IntentionId[] {
  */
 function ordinalOfStepDown(root: Store, member: PubKey): number {
   const { system } = root;
-  const terms = unboundTerms(root, member);
+  const terms = steppedDownTerms(root, member);
   // Say Ben leaves, Ann readmits him, and he leaves again. His key's ops up to the second step down must stay, so Ann's
   // grant is chosen. A later grant from a key of Ben's own is ignored. A thief could write such a grant, and step down
   // again, so that the cut keeps the thief's ops.
   const isReadmission = ({ by }: weaver.Term): boolean =>
     !equalBytes(system.personOf(by as PubKey), system.personOf(member));
-  const term = terms.findLast(isReadmission) ?? defined(terms[0], "only an unbound phrase is bound");
+  const term =
+    terms.findLast(isReadmission) ?? defined(terms[0], "only a key that has stepped down is revoked");
   return Math.min(...endingsOf(term).map(({ id }) => writeOf(root, id).ordinal));
 }
 
 /**
- * The grants that only a step down has ended, and that this node may revoke. A holder of the key can also make it a
- * *ticket*, the key of an invite. Such a grant is left out, because another kind of revocation ends it.
+ * The grants that only a step down has ended, and that this node may revoke. A holder of the key can also make it an
+ * invite (`isTicket`). Such a grant is left out, because another kind of revocation ends it.
  */
-function unboundTerms({ system, author }: Store, key: PubKey): weaver.Term[] {
-  const isUnbound = (term: weaver.Term): boolean =>
+function steppedDownTerms({ system, author }: Store, key: PubKey): weaver.Term[] {
+  const hasOnlySteppedDown = (term: weaver.Term): boolean =>
     endingsOf(term).length > 0 && endingsOf(term).every(({ cut }) => cut === undefined);
   return system
     .standingOf(key)!
-    .terms.filter((term) => !term.isTicket && isUnbound(term) && mayEndGrant(system, author, key, term));
+    .terms.filter(
+      (term) => !term.isTicket && hasOnlySteppedDown(term) && mayEndGrant(system, author, key, term),
+    );
 }
 
 /** The revocations and steps down that leave no role. */

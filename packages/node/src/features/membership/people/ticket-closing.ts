@@ -1,14 +1,14 @@
 /**
- * Makes the revocations that close a ticket (people.md §3).
+ * Builds the revocation that ends an invite for good, and chooses which of the people who joined with it stay
+ * (people.md §3). The code calls today's invites *tickets*, and that revocation a *closing*.
  *
- * A *ticket* is an invite that is a key, and only admits others. A *use* is one such admission. Any holder of the token
- * could backdate a use, so members write a *closing*, which names the uses that count. A closing is a revocation of the
- * ticket, and its *cut* lists those uses as `tips`. A use counts if any closing keeps it, so two closings at once evict
- * nobody. Therefore every key that may revoke the ticket may close it.
+ * A ticket is a signing key, so any holder of its token could sign a backdated *use*, the op that admits a newcomer.
+ * The closing prevents that: it lists the uses that count, as the `tips` of its `cut`. A use counts if any closing
+ * lists it. So if Ann has seen only Ben join, Cara has seen only Dan, and both close the ticket, Ben and Dan stay.
  *
- * The `root` is the store that holds the members, and a *person* is the group of keys of one user. A `Term` is one
- * grant of a role to a key. A ticket's grant has a `person` only if the ticket adds a device to that person. The device
- * is then *unconfirmed* until an older key of that person closes the ticket, and such a closing overrides all others.
+ * A ticket that adds a device to a user's group of keys, their *person*, is stricter, because a stranger would act as
+ * that user. The device is *unconfirmed* until an older key of that person closes the ticket, and that closing
+ * overrides all others. The ticket's grant of a role, a `Term`, names a `person` only in that case.
  */
 import type { Store } from "@lattice/kernel";
 import { revocationOp } from "@lattice/kernel/internal";
@@ -59,7 +59,7 @@ export function ticketClosing(
   const admitsKeptDevice = ({ member }: Use): boolean => keptDevices.some((key) => equalBytes(key, member));
 
   const kept = ticketTermsOf(system, ticket).flatMap((term) => {
-    const uses = allUses.filter((use) => isUnder(use, term));
+    const uses = allUses.filter((use) => fitsGrant(use, term));
     const counting = firstOfEachMember(uses.filter(({ counts }) => counts));
     const allowed = allowedUses(root, { ticket, term, uses, counting });
     return counting.filter((use) => allowed.includes(use) || admitsKeptDevice(use));
@@ -185,7 +185,7 @@ function isSenior(system: SystemState, key: PubKey, { person, id, role }: weaver
  * Whether the use fits this grant of the ticket: the admitted key joins the grant's person. If the grant names none,
  * that key must found a person of its own.
  */
-function isUnder({ admit, member }: Use, { person = member }: weaver.Term): boolean {
+function fitsGrant({ admit, member }: Use, { person = member }: weaver.Term): boolean {
   return admit.consent !== undefined && equalBytes(admit.consent.person, person);
 }
 

@@ -1,8 +1,7 @@
 /**
- * Says whether a root store has the rules of this release, and so is *migrated* (weaver.md §9). A *root* is a store
- * without a parent, which holds the members. An admin's node migrates an older root by itself. Until then, the members
- * read, write and sync, but add no people, devices or recovery phrases. Neither do they add *circles*, the parts of a
- * team with encryption keys of their own.
+ * Refuses the calls that need today's rules in a store that an earlier release has made (weaver.md §9). An admin's node
+ * updates, or *migrates*, such a store by itself. Until then, the members read, write and sync. But they add no people,
+ * devices, recovery phrases or *circles* (parts of a team with their own encryption keys).
  */
 import type { Store } from "@lattice/kernel";
 import { advice, LatticeError, reason } from "@lattice/model";

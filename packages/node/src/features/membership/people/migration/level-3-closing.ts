@@ -1,13 +1,13 @@
 /**
- * Makes the *closing* of an invite from an earlier release: the revocation that ends it (people.md §6).
+ * Builds the revocation that ends, or *closes*, an invite of an earlier release, and chooses the one user that it keeps
+ * (people.md §6).
  *
- * At *level 3*, an earlier version of the protocol, an invite is a key, which everybody who has seen its token has. A
+ * At *level 3*, an earlier version of the protocol, an invite is a signing key that everybody with the token has. A
  * *use* is a sequence, or *chain*, of that key's writes: it admits a new device, and then *steps down*, giving up its
- * own role. Each holder can write such a chain.
+ * own role. If Ben and Cara both used the invite, Cara's device would count as one of Ben's. So the closing keeps only
+ * one use. A holder can give a use any date, so it keeps the one that has arrived first on this node.
  *
- * A revocation's *cut* names the last writes of the revoked key that still count. Those writes are its *tips*. The
- * closing keeps only one use. If Ben and Cara both used the invite, Cara's device would otherwise count as one of
- * Ben's. A holder can give a use any date, so this file goes by the order in which writes have arrived on this node.
+ * A revocation says what it keeps in its *cut*: the revoked key's last writes that still count, its `tips`.
  */
 import { cutTips, type Store } from "@lattice/kernel";
 import { isWithinCut, revocationOp } from "@lattice/kernel/internal";

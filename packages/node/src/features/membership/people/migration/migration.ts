@@ -1,8 +1,9 @@
 /**
- * Brings the stores of earlier releases to the form in which new stores start (weaver.md §9). Service.
+ * Updates the stores that an earlier release has made, so that they follow the same rules as new ones (weaver.md §9).
+ * It runs by itself on each admin's node after a software update. Service.
  *
- * An admin's node raises each store's *level* and *schema*, which are its versions of the protocol and of its type. In
- * a *root*, the store that holds the members, it also withdraws old invites, and completes the admissions that writers
+ * The node raises each store's *level* and *schema*, which are its versions of the protocol and of its type. In a
+ * *root*, the store that holds the members, it also withdraws old invites, and completes the admissions that writers
  * have begun. The schema of a store type that an app has defined is raised only once all members have reported a later
  * version. Nothing records the progress: each step follows from the store's state. So a crash loses nothing, and admins
  * can migrate while apart.
@@ -106,13 +107,13 @@ export class Migration implements NodeFeature {
   async #migrateIfReleased(store: Store): Promise<void> {
     const { startup, membership } = this.#options;
     if (!startup.isDone || !store.isOpen || this.#attempted.has(store)) return;
-    if (this.#released.has(store) || membership.peersOf(store).length === 0)
-      await this.#migrate(store, "automatic-write");
+    const needsNoSync = this.#released.has(store) || membership.peersOf(store).length === 0;
+    if (needsNoSync) await this.#migrate(store, "automatic-write");
   }
 
   async #migrate(store: Store, action: Write): Promise<void> {
-    if (!store.roster.can(store.author, "admin") || !this.#isDue(store) || !this.#mayWrite(store, action))
-      return;
+    const isAdmin = store.roster.can(store.author, "admin");
+    if (!isAdmin || !this.#isDue(store) || !this.#mayWrite(store, action)) return;
     this.#attempted.add(store);
     const schema = this.#options.upgrades.dueSchema(store);
     await Promise.all([

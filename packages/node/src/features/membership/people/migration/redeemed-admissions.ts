@@ -1,7 +1,10 @@
 /**
- * Completes the admissions that writers have begun in a store of an earlier release. There, a writer could let the
- * holder of an invite in with a `Redeem` op, but only as a reader. An admin's node grants the role of the invite when
- * it *migrates* the store, that is, gives it today's rules. The `root` is the store that holds the members.
+ * Promotes the members whom an earlier release has left as readers although they were invited as writers. This is a
+ * step of the *migration*, in which an admin's updated node gives an old store today's rules.
+ *
+ * Say Ann invited Ben as a writer, and he reached only Cara, who is not an admin. Her node let him in with a `Redeem`
+ * op, which makes only a reader. Ann's node now grants him the role of his invite. `root` is the store that holds the
+ * members.
  */
 import type { Store } from "@lattice/kernel";
 import { defined, equalBytes, hlcToMs, idTimestamp, type IntentionId, type PubKey } from "@lattice/model";

@@ -1,14 +1,14 @@
 /**
- * Warns of keys that an outsider may have put into a person (people.md §6).
+ * Warns, in the status of a team from an earlier release, of devices and recovery phrases that an outsider may have
+ * slipped in among a user's keys (people.md §6).
  *
- * A *person* is the group of keys of one user: devices, and the *recovery keys* that a phrase opens. At *level 3*, an
- * earlier version of the protocol, an invite is a key, and becomes the first key of the person who joins with it. So
- * everybody who has seen the token can admit keys to that person. Level 4 closes that hole, but existing logs must give
- * the same members as before. So such keys count, and nodes can only warn. `People` shows the warnings in the status of
- * a *root*, the store that holds the members.
+ * At *level 3*, an earlier version of the protocol, an invite is a signing key, and becomes the first key of the
+ * *person* (the group of one user's keys) who joins with it. So if Cara has seen Ben's invite, she can add a key of her
+ * own to Ben. Today's rules prevent that, but an existing log must give the same members as before. So such keys count,
+ * and nodes can only warn.
  *
- * A *grant* is an op that gives a key a role. A revocation's *cut* names the last writes of the revoked key that still
- * count. Any later write is *cut*. A key's `terms` are those of its grants that count, the oldest first.
+ * A phrase acts through a *recovery key*. A key's `terms` are the ops that have given it a role, its *grants*, oldest
+ * first. An op is *cut*, and does not count, if a revocation of its author has not kept it.
  */
 import type { Store } from "@lattice/kernel";
 import { isWithinCut } from "@lattice/kernel/internal";
@@ -101,9 +101,7 @@ function isPlantedDevice(root: Store, key: PubKey): boolean {
   return system.standingOf(invite)!.terms.some(({ revocations }) => revocations.some(rejectsDevice));
 }
 
-/**
- * The invite that has first admitted the key. Undefined if that was a *ticket*, today's kind of invite, or no invite.
- */
+/** The invite that has first admitted the key. Undefined if that was no invite, or one of today's kind. */
 function level3InviteOf(system: SystemState, key: PubKey): PubKey | undefined {
   const author = system.op(system.admissionOf(key)!)?.author as PubKey | undefined;
   return author && system.kindOf(author) === KeyKind.INVITE && !system.isTicket(author) ? author : undefined;

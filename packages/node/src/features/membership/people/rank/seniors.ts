@@ -1,5 +1,6 @@
 /**
- * Finds who can remove some keys of a root store, so that advice names only a step that works (people.md §2).
+ * Words the advice in a warning or an error that tells the user to remove a device or a phrase (people.md §2). The user
+ * may lack the right to do that, so this finds who has it: "use laptop, or ask Ann".
  *
  * A *root* is a store without a parent, which holds the members. A key *outranks* the keys that it may revoke. Those
  * are the younger keys of its own person and, for an admin or owner, all with a lower role, or with the same role from
