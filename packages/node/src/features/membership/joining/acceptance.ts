@@ -4,9 +4,8 @@
  * With an invite or a recovery phrase, a member or keeper that the token names must admit this node first. With a link
  * alone, a member must know it already. The node creates no store here, but it remembers the addresses that it hears.
  *
- * The *genesis* is a store's first write, whose hash identifies the store. A *keeper* is a server that stores and
- * forwards a team's encrypted writes. A *root* is a store without a parent, which holds the members of all stores below
- * it.
+ * A *link* is a token that only names members, and admits nobody. The *genesis* is a store's first write, whose hash
+ * identifies the store. A *root* is a team's top store, which holds the members.
  */
 import { parseGenesis, verifyGenesis } from "@lattice/kernel";
 import { advice, equalBytes, LatticeError, reason, type PubKey } from "@lattice/model";

@@ -1,12 +1,11 @@
 /**
  * Converts between the link that adds a device to an account and the invite in it (accounts.md).
  *
- * An *account* is a private store that lists one person's devices and teams. That person is its only member, so a new
- * device joins it with an ordinary invite for a device. This file calls that invite a *ticket*. Its holder gets into
- * all teams of the account. So users see it with another prefix, as a *link*, and nobody takes it for the invite to one
- * team. The rest of the text is the same:
+ * An account is a private store with one member, so a new device joins it with an ordinary invite for a device. But its
+ * holder gets into all teams of the account. So users see it with another prefix, as a *link*, and nobody takes it for
+ * the invite to one team. The rest of the text is the same:
  *
- *   ticket  lattice2…
+ *   invite  lattice2…
  *   link    latticeaccount2…
  */
 import { advice, coded, LatticeError, reason } from "@lattice/model";

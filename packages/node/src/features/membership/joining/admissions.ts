@@ -1,13 +1,10 @@
 /**
- * The members' side of joining (weaver.md §7). Service.
+ * The members' side of joining: it makes the tokens that users share, and answers the nodes that arrive with one
+ * (weaver.md §7). Service.
  *
- * It makes the two kinds of tokens: an *invite* admits a newcomer, and a *link* only leads a member, or the holder of a
- * recovery phrase, back to a store. It also registers the handler that answers requests to join, and reports doubtful
- * joins as *findings*, which are warnings in a store's status.
- *
- * A *root* is a store without a parent, which holds the members of all stores below it. A *keeper* is a server that
- * stores and forwards a team's encrypted writes. A *readmission* is an admin's op that gives a former member a role
- * again.
+ * An *invite* admits a newcomer. A *link* only leads a member, or the holder of a recovery phrase, back to a store.
+ * Both are for a *root*, a team's top store, which holds the members. The `findings` are warnings in a store's status:
+ * that an invite was used too often, or that a former member asks an admin for a role again, a *readmission*.
  */
 import {
   bytesKey,

@@ -3,8 +3,8 @@
  * store for it, and tells the rest of the node when a newcomer is in. A *newcomer* is the node that asks. A *root* is a
  * store without a parent, which holds the members.
  *
- * A *keeper*, a server that stores a team's encrypted writes, runs this too. Only a keeper sets `keeping`. Its hooks
- * limit and pace joins, and tell the newcomer of the keeper's own faults, such as lost data.
+ * A keeper runs this too. Only a keeper sets `keeping`. Its hooks limit and pace joins, and tell the newcomer of the
+ * keeper's own faults, such as lost data.
  */
 import { equalBytes, type Clock } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
@@ -67,8 +67,8 @@ export function answerJoins(
     const deciding = store && keeping?.paceJoin ? keeping.paceJoin(store, decide) : decide();
     const grant = await (keeping?.explainJoin?.(request, deciding) ?? deciding);
 
-    // With `enrol`, the newcomer is not in yet: it must sign its own admission, and send that in a second request. A
-    // passkey only asks for its *box*, an encrypted copy of a recovery phrase, and joins nothing.
+    // With `enrol`, the newcomer is not in yet: it must sign its own admission, and send that in a second request. With
+    // `passkeyBox`, the peer has only fetched the recovery phrase that its passkey decrypts, and joins nothing.
     if (grant.enrol !== undefined || grant.passkeyBox !== undefined) return grant;
 
     // `grantJoin` refuses every request for a store that this node lacks.

@@ -1,12 +1,11 @@
 /**
- * Writes an invite to a root store, and makes the token that its user gives to a newcomer (weaver.md §7, people.md §3).
+ * Writes an invite to a team's top store, and makes the token that the user then gives to a newcomer (weaver.md §7,
+ * people.md §3).
  *
- * An invite is a random secret, which only the token carries. It is the seed of a key, the *ticket*, which the inviter
- * admits. The *newcomer*, the node that joins, signs its own admission with that key. An invite with several `uses`
- * lets a whole group do so.
- *
- * A *root* is a store without a parent, which holds the members of all stores below it. A *person* is the group of keys
- * of one user.
+ * An invite is a random secret, which only the token carries. The secret is the private half of a signing key, and the
+ * inviter gives that key the invite's role. The newcomer later signs its own admission with it, so any member can let
+ * it in while the inviter is offline. An invite with several `uses` lets a whole group do so. One with `isForDevice`
+ * adds a device to the inviter's own *person*, the group of keys of one user.
  */
 import { LatticeError, type Clock, type Hash, type Random } from "@lattice/model";
 import { isForBrowsers, scopeOf, SCOPES } from "@lattice/net";
@@ -53,7 +52,7 @@ export async function createInvite(store: Store, invite: NewInvite, ports: Invit
   if (invite.isForDevice !== true) assertMayInvite(store, invite.role);
   assertUses(store, invite);
   const checked = checkInvite(invite, ports);
-  // A store of an earlier release takes no ticket until an admin's node has *migrated* it to today's rules.
+  // A store of an earlier release takes no new invite until an admin's node has *migrated* it to today's rules.
   assertMigrated(store);
   await ownActor(store).write([inviteStep(store, checked)]);
 
@@ -124,8 +123,8 @@ function encodeToken(
 function assertUses({ roster }: Store, { uses = 1, role }: NewInvite): void {
   if (!Number.isInteger(uses) || uses < 1 || uses > TICKET_USES_MAX)
     throw new LatticeError("invalid-argument", `an invite can admit 1 to ${TICKET_USES_MAX} people`);
-  // Every admin must be able to revoke a ticket for a group. An admin can revoke any reader or writer, but not an admin
-  // that is older than itself.
+  // Every admin must be able to revoke an invite for a group. An admin can revoke any reader or writer, but not an
+  // admin that is older than itself.
   if (uses > 1 && roster.gives(role, "admin"))
     throw new LatticeError("invalid-argument", "an invite for a group admits only readers or writers");
 }

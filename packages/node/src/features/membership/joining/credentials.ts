@@ -1,14 +1,11 @@
 /**
- * What a newcomer shows to a member when it asks to join: that it has an invite, or a recovery phrase
- * (people.md §3, §4).
+ * What a node that wants to join, the *newcomer*, shows to a member: a proof that it has an invite, or a recovery
+ * phrase (people.md §3, §4). The member sees neither secret.
  *
- * A *newcomer* is a node that is not a member yet. It *enrols*: it signs its own admission, with a key that the store
- * knows already. For an invite, that key follows from the token's secret, and is called a *ticket*. For a phrase, it is
- * a *recovery key*. The log holds that key's secret in a *box*, which is encrypted so that only the phrase opens it.
- *
- * A *person* is a group of keys that belong to one user. The member first sends an *offer*, which names the person, the
- * role and the place in the log. The member may lie, so each `enrol` here checks the offer. It returns undefined for a
- * forged one.
+ * The member answers with an *offer*, which names a role, a place in the log, and a *person* (the group of one user's
+ * keys). The newcomer then *enrols*: it signs its own admission, with the invite's key, or with the *recovery key* that
+ * its phrase decrypts. The member may lie, for example to make the newcomer one of its own devices. So each `enrol`
+ * here checks the offer first, and returns undefined for a forged one.
  */
 import type { Offered } from "@lattice/kernel";
 import { advice, coded, equalBytes, LatticeError, reason, type Hash, type PubKey } from "@lattice/model";
@@ -66,8 +63,8 @@ function enrolWithInvite(token: InviteToken, offer: Offer, newcomer: Newcomer): 
 }
 
 /**
- * The member finds the recovery key by the tag of the phrase, and offers that key's box as `sealed`. The member never
- * sees the phrase. Throws `invalid-argument` if the phrase is mistyped.
+ * The member finds the recovery key by the tag of the phrase, and offers that key's encrypted secret, its *box*, as
+ * `sealed`. The member never sees the phrase. Throws `invalid-argument` if the phrase is mistyped.
  *
  * An invite's token states the role, but a phrase does not, so the offered role cannot be checked here. If it is too
  * low, `reconcilePerson` raises it after the first sync.

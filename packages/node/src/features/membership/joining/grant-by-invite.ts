@@ -1,18 +1,18 @@
 /**
- * Answers a request to join that has shown a known invite (weaver.md §7, people.md §3, §5). The peer is admitted in one
- * of two ways:
+ * Decides, on a member or keeper, what happens to a node (the `peer`) that asks to join with a known invite (weaver.md
+ * §7, people.md §3, §5).
  *
- * - If the store has never seen the peer, the peer *enrols*: it signs its own admission with the invite's key.
- * - Otherwise an admin writes the admission, which promotes a present member, or readmits a former one.
+ * - An unknown peer *enrols*: it signs its own admission with the invite's key.
+ * - A present member gets the invite's role, if this node is an admin.
+ * - A former member is *readmitted*, if this node is an admin and the invite is newer than its departure. Otherwise Ben
+ *   could undo his removal with a token that he has kept.
  *
- * A *person* is the group of keys of one user: their devices, and the *recovery keys* that their phrases open. A
- * *grant* is an op that gives a key a role. A key loses its role when another key *revokes* it, or when it *steps down*
- * by an op of its own. A new grant can *lift* either, so that it does not apply to that grant.
+ * If the invite cannot readmit a former member, the admins are asked to decide. But a device that is out
+ * *individually*, without the other keys of its user (their *person*), may be stolen or sold. It usually may not ask as
+ * that person.
  *
- * If the invite cannot readmit a former member, that member may *ask back*: the admins are told, and one must decide. A
- * former key has *gone alone* if it has left or was removed without its person, like a stolen or sold device. Such a
- * key may not ask back as that person, unless it was their last device, and has stepped down. No former device may ask
- * while its person has a device in the store.
+ * A *grant* is an op that gives a key a role. A key loses its role when another key *revokes* it, or when it *steps
+ * down* by an op of its own. A new grant can *lift* either. A *recovery key* is the key that a recovery phrase opens.
  */
 import { blockReason } from "@lattice/kernel/internal";
 import { assert, compareBytes, equalBytes, LatticeError, type PubKey } from "@lattice/model";
@@ -51,7 +51,7 @@ export async function grantByInvite(
   const { store, request, peer } = attempt;
   const { system, roster, gate } = store;
   const inviteKey = invite.key as PubKey;
-  assertIsInside(attempt, invite);
+  assertStillMember(attempt, invite);
   assertSupported(attempt, system.levelNow());
   // The `gate` says whether the store may be used now; it may be archived. `gate.assert` would throw an error whose
   // text the peer is not told. The peer does get the text of `permission-denied`.
@@ -89,7 +89,7 @@ export async function grantByInvite(
  * that this node has made end with its membership. For the invite of another member, `unavailable` sends the peer on to
  * the next member. That is also the answer while this node only prepares a sign-out, which may still fail.
  */
-function assertIsInside({ store, isOut }: JoinAttempt, { inviter }: InviteState): void {
+function assertStillMember({ store, isOut }: JoinAttempt, { inviter }: InviteState): void {
   const isGone = isOut?.(store) === true;
   if (isGone && equalBytes(inviter, store.author)) throw refusal("demoted");
   if (isGone || store.gate.find("leaving"))
@@ -111,9 +111,11 @@ function needsInvite(attempt: JoinAttempt, invite: InviteState): boolean {
   // refused. The admins are asked instead if the person has left by their own will, or if the peer was their last
   // device and has stepped down.
   if (system.isFormerMember(peer) && (hasUsedIt || isRevokedSince(system, invite, peer))) {
-    const isOwnWill =
-      hasPersonLeft(system, peer) || (isOutIndividually(system, peer) && mayRequestReadmission(system, peer));
-    throw isOwnWill ? askForReadmission(attempt, peer) : refusal("stale");
+    const wasLastDevice = (): boolean =>
+      isOutIndividually(system, peer) && mayRequestReadmission(system, peer);
+    throw hasPersonLeft(system, peer) || wasLastDevice()
+      ? askForReadmission(attempt, peer)
+      : refusal("stale");
   }
   if (hasUsedIt) return false;
 
@@ -162,7 +164,7 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
   const { role, secretHash } = invite;
   const isFormer = system.isFormerMember(peer);
   const personKeys = isFormer ? keysToReadmit(system, peer) : presentKeys(system, peer);
-  const isAlone = isFormer && returnsAlone(attempt, personKeys);
+  const isAlone = isFormer && returnsAsNewPerson(attempt, personKeys);
   const keys = isAlone || personKeys.length === 0 ? [peer] : personKeys;
 
   const steps = keys.flatMap((key) => {
@@ -189,7 +191,7 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
  * Throws if the request shows one of the person's phrases, but fails those checks. An admin must then decide, as for a
  * user who had two phrases after a move to another account.
  */
-function returnsAlone(attempt: JoinAttempt, returningKeys: readonly PubKey[]): boolean {
+function returnsAsNewPerson(attempt: JoinAttempt, returningKeys: readonly PubKey[]): boolean {
   const { store, peer, request } = attempt;
   const { system } = store;
   if (!mayRequestReadmission(system, peer)) return true;
@@ -213,8 +215,8 @@ function returnsAlone(attempt: JoinAttempt, returningKeys: readonly PubKey[]): b
  */
 function isRevokedSince(system: SystemState, { key }: InviteState, member: PubKey): boolean {
   const revocations = system.standingOf(member)?.terms.flatMap((term) => term.revocations) ?? [];
-  // A *binding* is a revocation that nodes write by themselves to make the step down of a phrase final. It can come at
-  // any later time, so its date says nothing. The step down itself is in this list too.
+  // Nodes write a revocation by themselves to make the step down of a recovery key final. That can come at any later
+  // time, so its date says nothing. The step down itself is in this list too.
   const ids = revocations.filter((each) => !finalizesStepDown(system, member, each)).map(({ id }) => id);
   if (ids.length === 0) return false;
 

@@ -1,13 +1,14 @@
 /**
- * Decides one request to join a store, on the member or keeper that a newcomer has reached (weaver.md §7, people.md §3,
- * §4). The *newcomer*, or `peer`, is the node that asks. A *keeper* is a server that stores and forwards a team's
- * encrypted writes.
+ * Decides one request to join a store, on the member or keeper that a newcomer, the `peer`, has reached (weaver.md §7,
+ * people.md §3, §4). A request shows one of three things:
  *
- * A request shows one of three things: an invite, the *tag* of a recovery phrase, or the *claim* of a passkey. A tag is
- * a hash that finds the phrase's *recovery key*, the key that admits devices to the phrase's person. A claim is a hash
- * of the passkey's secret. A passkey admits nobody: it only gets its *box*, which holds an encrypted copy of a phrase.
- * With the other two, a newcomer *enrols*: it gets an offer, and repeats its request with an admission that it has
- * signed.
+ * - A proof that it has an invite. `grantByInvite` decides those.
+ * - The *tag* of a recovery phrase: a hash that finds the phrase's *recovery key*, which admits its user's new devices.
+ * - The *claim* of a passkey: a hash of its secret. That admits nobody. It only fetches the *box* with the encrypted
+ *   recovery phrase, which the passkey decrypts.
+ *
+ * With the first two, an unknown peer *enrols*: it gets an offer, and repeats its request with an admission that it has
+ * signed. A *person* is the group of keys of one user.
  */
 import { STORE_LEVEL, type Store } from "@lattice/kernel";
 import { equalBytes, LatticeError, sha256, type PubKey } from "@lattice/model";
@@ -81,8 +82,8 @@ function admitOrOffer(attempt: JoinAttempt): Promise<sync.Enrol | undefined> {
 }
 
 /**
- * Refuses an invite of an earlier release, which a newcomer of release 0.6 still shows. Only today's invites, the
- * *tickets*, admit anybody, so the proof of an old one needs no check.
+ * Refuses an invite of an earlier release, which a newcomer of release 0.6 still shows. Only today's invites
+ * (`isTicket`) admit anybody, so the proof of an old one needs no check.
  */
 function assertNoOldInvite({ store: { system }, request: { proof, secret }, peer }: JoinAttempt): void {
   const id = proof?.secretHash ?? sha256(secret);

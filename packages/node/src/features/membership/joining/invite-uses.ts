@@ -3,7 +3,7 @@
  * invite has admitted more people than it should. A node that has just joined hears if its invite has admitted nobody,
  * because it was a member before.
  *
- * The *root* is the store that holds the members. A new invite is a *ticket*: a key that admits others. Its row, an
+ * The *root* is the store that holds the members. Today's invites are called *tickets*. The row of one, an
  * `InviteState`, has `uses`, the number of people that it may admit, and lists its `users`. A store of an earlier
  * release may have other invites, whose row names one user as `usedBy`.
  */
@@ -33,14 +33,14 @@ export interface SecondUse {
  */
 export function secondUses({ system }: Store): SecondUse[] {
   const invites = system.invites();
-  return [...ofSingleInvites(system, invites), ...ofTickets(system, invites)];
+  return [...secondUsesOfOldInvites(system, invites), ...secondUsesOfTickets(system, invites)];
 }
 
 /**
  * Finds the second uses of the invites that are not tickets. Their row names only the first user, so this looks at the
  * admission of each other member.
  */
-function ofSingleInvites(system: SystemState, invites: readonly InviteState[]): SecondUse[] {
+function secondUsesOfOldInvites(system: SystemState, invites: readonly InviteState[]): SecondUse[] {
   const firstUsers = new Set(invites.map(({ usedBy }) => bytesKey(usedBy)));
   const used = invites.filter(({ uses, usedBy }) => !uses && usedBy.length > 0);
   return system
@@ -55,7 +55,7 @@ function ofSingleInvites(system: SystemState, invites: readonly InviteState[]): 
     });
 }
 
-function ofTickets(system: SystemState, invites: readonly InviteState[]): SecondUse[] {
+function secondUsesOfTickets(system: SystemState, invites: readonly InviteState[]): SecondUse[] {
   return invites.flatMap((invite) => {
     // An invite that is not a ticket has no `users`, so it has no surplus.
     const surplus = invite.users.slice(invite.uses) as PubKey[];

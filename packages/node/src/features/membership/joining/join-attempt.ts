@@ -2,8 +2,8 @@
  * One request to join, as the member or keeper that answers it sees it, and the checks that apply both to an invite and
  * to a recovery phrase. Each check throws the refusal that the newcomer is told.
  *
- * The *newcomer* is the node that asks. A *keeper* is a server that stores and forwards a team's encrypted writes. A
- * *root* is a store without a parent, which holds the members. A *person* is the group of keys of one user.
+ * The *newcomer* is the node that asks. A *root* is a store without a parent, which holds the members. A *person* is
+ * the group of keys of one user.
  */
 import type { Store } from "@lattice/kernel";
 import {

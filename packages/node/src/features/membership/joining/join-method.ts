@@ -7,7 +7,7 @@
  *
  * A *newcomer* is a node that asks to be admitted. If the store has never seen it, it *enrols*: it signs its own
  * admission with the key of its invite. An admin *readmits* a person who has left or was removed, by giving their keys
- * a role again. A *keeper* is a server that stores and forwards a team's encrypted writes.
+ * a role again.
  */
 import {
   advice,
@@ -111,7 +111,7 @@ export function readToken(text: string, { phrase }: JoinChoices, ports: TokenPor
   if (!isInvite(token)) return token;
 
   assertNotExpired(token, ports);
-  assertTicket(token, ports);
+  assertNotFromEarlierRelease(token, ports);
   assertNotOwnInvite(token, ports);
   if (phrase !== undefined) {
     const message = reason`a recovery phrase needs a link, and this is an invite: ask any member to ${advice("make-link", "make a link")}`;
@@ -161,10 +161,13 @@ function assertNotExpired({ expiresMs }: InviteToken, { clock }: TokenPorts): vo
 }
 
 /**
- * Refuses an invite of an earlier release, which members no longer accept. Today's invites are called *tickets*, and
- * only their tokens have `uses`. The rest of this only chooses the error.
+ * Refuses an invite of an earlier release, which members no longer accept. Only today's tokens have `uses`. The rest of
+ * this only chooses the error.
  */
-function assertTicket({ uses, genesisHash }: InviteToken, { self, catalog }: TokenPorts): void {
+function assertNotFromEarlierRelease(
+  { uses, genesisHash }: InviteToken,
+  { self, catalog }: TokenPorts,
+): void {
   if (uses !== undefined) return;
   const text = reason`the invite is from an earlier Lattice: ${advice("ask-invite", "ask for a new one", "for a new one")} from an updated device`;
   // An app may join with a saved invite at each start. If this node was removed, the app must hear `removed`, as it

@@ -1,9 +1,7 @@
 /**
  * Joins a store, on the side of the joining node (weaver.md §7). `Node.join` and accounts call it with an invite, with
- * a link that leads a member back to its store, or with a link and a recovery phrase. The *contact* is the member or
- * keeper that accepts this node. A *keeper* is a server that stores and forwards a team's encrypted writes. A join with
- * a phrase is a *recovery*: the phrase opens a key in the store, which admits this node as a device of the phrase's
- * person.
+ * a link that leads a member back to its store, or with a link and a recovery phrase. The last is a *recovery*: it
+ * makes this node a new device of the phrase's user. The *contact* is the member or keeper that accepts this node.
  *
  *   asking → accepted → syncing → synced → (returning) → arriving → done
  *      └---→ alone ------------------------------------------┘
@@ -34,22 +32,13 @@ import type { InviteToken, StoreLink } from "@lattice/systemstore";
 import { seekAcceptance, type Acceptance, type Asker } from "./acceptance.ts";
 import { reconcilePerson } from "./reconcile-person.ts";
 import { LACKS_HEADS } from "./credentials.ts";
-import { boxTag, recoveryKeysWith } from "../people/recovery-keys.ts";
-import { keysOfPhrase } from "../people/phrase/phrase.ts";
-import { formerPhraseWith } from "../people/readmissions.ts";
-import { recoverFromCopy } from "../people/recover-from-copy.ts";
 import type { Retirements } from "../retirements/retirements.ts";
 import type { Departures } from "../members/departures.ts";
 import type { People } from "../people/people.ts";
 import { whyInviteAdmitsNobody } from "./invite-uses.ts";
-import {
-  asRecovery,
-  isInvite,
-  methodOf,
-  readToken,
-  type JoinChoices,
-  type Recovering,
-} from "./join-method.ts";
+import { asRecovery, isInvite, methodOf, readToken, type JoinChoices } from "./join-method.ts";
+import { openCopy, unfinished, type Copy } from "./open-copy.ts";
+import { hasHeads, recoverAlone, type FailedRecovery } from "./recover-alone.ts";
 import { isKeeperMissingData, isFormerMemberRefusal } from "./refusals.ts";
 import { FIRST_SYNC_PROGRESS_MS } from "../../../limits.ts";
 import type { Membership } from "../../../stores/membership.ts";
@@ -59,7 +48,7 @@ import type { Rebuilds } from "../../history/recovery/rebuilds.ts";
 import type { Returns } from "../../history/recovery/returns.ts";
 import { clockText } from "../../../stores/clocks/clock-check.ts";
 import type { RootClocks } from "../../../stores/clocks/root-clocks.ts";
-import { awaitsFirstSync, isOnlyImported, type Entry } from "../../../stores/store-catalog.ts";
+import { isOnlyImported, type Entry } from "../../../stores/store-catalog.ts";
 import { typeOfRow } from "../../../stores/inventory.ts";
 import { parseOffered, type Stores } from "../../../stores/stores.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
@@ -105,10 +94,8 @@ type Join = JoinOptions & Asker;
 
 type JoinState =
   | { kind: "asking" }
-  /**
-   * No member could decide a recovery, but this node has a copy. `error` is thrown if the copy does not help either.
-   */
-  | { kind: "alone"; copy: Copy; recovery: Recovering; error: unknown }
+  /** No member could decide a recovery, but this node has a copy in which it may admit itself. */
+  | ({ kind: "alone" } & FailedRecovery)
   /** The contact has admitted this node, or knows it already. */
   | { kind: "accepted"; acceptance: Acceptance }
   | { kind: "syncing"; copy: Copy; contact: PubKey; takeKeys: TakeKeys }
@@ -125,8 +112,6 @@ type In<Kind> = Extract<JoinState, { kind: Kind }>;
  * its invite. Undefined for a plain store.
  */
 type TakeKeys = (() => Promise<void>) | undefined;
-/** This node's copy of the root store, which is open. */
-type Copy = Entry & { readonly store: Store };
 
 /**
  * Yields each stage when it begins. Throws at once if the name is invalid. All else happens while the caller iterates.
@@ -215,48 +200,15 @@ async function ask(join: Join): Promise<In<"accepted" | "alone">> {
 }
 
 async function enrolInCopy(state: In<"alone">, join: Join): Promise<In<"arriving">> {
-  const { copy, recovery, error } = state;
+  const { copy } = state;
   const { store } = copy;
-  if (!hasHeads(store, recovery)) {
-    const text = reason`no member has let this node in, and its own copy does not help: ${LACKS_HEADS}`;
-    throw new LatticeError("unavailable", text, { cause: error });
-  }
-
-  const isRecovered = await recoverFromCopy(store, recovery.phrase, { ...join.newcomer, clock: join.clock });
-  if (!isRecovered && isOfFormerMember(store, recovery)) {
-    const text = reason`this node's copy of the store shows that you have left or were removed: ${advice("ask-readmission", "ask an admin to readmit you")}, and then ${advice("join-team", "join")} with the phrase and the link of a member that is online`;
-    throw new LatticeError("permission-denied", coded("awaiting-admin", {}, text), { cause: error });
-  }
-  if (!isRecovered && isPhraseAtFault(state, join)) {
-    const text = reason`no member has this recovery phrase in this node's copy of the store: give the one that you had when the copy was made; with a newer one, ${advice("recover-account", "recover")} from a keeper, or ${advice("join-team", "join")} with the link of a member that is online`;
-    throw new LatticeError("permission-denied", coded("phrase-wrong", {}, text), { cause: error });
-  }
-  if (!isRecovered) throw error;
+  await recoverAlone(state, join);
 
   // No sync follows, so the keys are taken at once, from the log of the copy.
   const takeKeys = expectKeys(store, join);
   await takeKeys?.();
   const warning = reason`the phrase has made this node a member, and any other members learn of that at the next sync; if it has no address of theirs, ${advice("make-link", "make a link")} on one, and join with that link and the phrase`;
   return { kind: "arriving", copy, warnings: [warning] };
-}
-
-function isOfFormerMember({ system, genesisHash }: Store, { phrase }: Recovering): boolean {
-  return formerPhraseWith(system, boxTag(keysOfPhrase(phrase).publicKey, genesisHash)) !== undefined;
-}
-
-/**
- * Whether the phrase is the cause of a failed recovery, and not the silence of the members. That is so if nobody has
- * answered, and the copy does not know the phrase. There is one exception: this node's own phrase is right for a store
- * that it has joined, even if the copy is too old to know it.
- */
-function isPhraseAtFault({ copy, recovery, error }: In<"alone">, { newcomer }: Join): boolean {
-  const { system, genesisHash } = copy.store;
-  const { publicKey } = keysOfPhrase(recovery.phrase);
-  const problem = codeIn(reasonOf(error))?.code;
-  const isUnanswered = problem === "nobody-reachable" || problem === "link-needed";
-  const isOwn = newcomer.phraseKey !== undefined && equalBytes(newcomer.phraseKey, publicKey);
-  const isRight = isOwn && !isOnlyImported(copy);
-  return isUnanswered && !isRight && recoveryKeysWith(system, boxTag(publicKey, genesisHash)).length === 0;
 }
 
 async function createCopy({ acceptance }: In<"accepted">, join: Join): Promise<In<"syncing">> {
@@ -365,38 +317,6 @@ function newcomerFor(token: InviteToken | StoreLink, { people, nodeName: name }:
   return { ...people.profile, name, ...(isEncrypted && { name: "", personName: "" }) };
 }
 
-/** Opens this node's copy of the store, and creates it from the genesis if there is none. */
-async function openCopy({ genesis, contact, wasMember }: Acceptance, join: Join): Promise<Copy> {
-  const { stores, catalog, membership, returns } = join;
-  // The `row` is what this node saves about the store. The node trusts its `inviter` until the log shows the members.
-  // With `isReturning`, the node does not write before its earlier writes are back. A new write would *fork* its chain:
-  // two of its writes would have the same predecessor. `begin` ignores both if the copy exists.
-  const origin = { inviter: contact, ...(wasMember === true && { isReturning: true }) };
-  const { store, problem, ...entry } = await stores.begin(genesis, { ...origin, partial: "join" });
-  if (store === undefined)
-    throw new LatticeError(
-      "failed-precondition",
-      unfinished(reason`joined, but the store is not open: ${problem}`),
-    );
-
-  // A node that had left the store is back in it.
-  const row = { ...entry.row, leaving: undefined };
-  if (entry.row.leaving !== undefined) await stores.putRow(store, row);
-
-  // An earlier attempt may have left a copy that knows no other member: it has only this node's own genesis, or it
-  // waits for a contact that the log does not show as a member. This node then returns through the new contact.
-  const knowsOnlyItself =
-    store.history.local.summary().count === 1 && store.system.admissionOf(store.author) !== undefined;
-  if (wasMember === true && (knowsOnlyItself || membership.unprovenContact(store) !== undefined))
-    // `putRow` changes the row in memory even if the disk fails, so `attach` must block writes in either case.
-    await stores.putRow(store, { ...row, ...origin }).finally(() => returns.attach(store));
-  // A copy whose first sync has broken off may know only the earlier contact, which may never come back.
-  else if (awaitsFirstSync({ row, store }) && !equalBytes(row.inviter!, contact))
-    await stores.putRow(store, { ...row, inviter: contact });
-  // The catalog has the latest row, unless the store was closed meanwhile.
-  return { row, problem, ...catalog.entryOf(store), store };
-}
-
 /** Prepares an encrypted store for its first sync, so that the keys of the invite open its writes as they come. */
 function expectKeys(root: Store, { encryption, nodeName: name, method }: Join): TakeKeys {
   const secret = isInvite(method.token) ? method.token.secret : undefined;
@@ -427,17 +347,6 @@ function assertRecoveryIsWhole(root: Store, contact: PubKey, { method, self }: J
   if (recovery === undefined || !root.isOpen) return;
   if (root.roster.wasAdmitted(self) && hasHeads(root, recovery)) return;
   throw new LatticeError("unavailable", reason`cannot recover through ${shortForm(contact)}: ${LACKS_HEADS}`);
-}
-
-function hasHeads({ history }: Store, { heads }: Recovering): boolean {
-  return heads.every((id) => history.has(id));
-}
-
-/**
- * Gives a text the code `join-unfinished`, unless it has the code of its cause, such as a full disk, which says more.
- */
-function unfinished(text: Reason): Reason {
-  return codeIn(text) ? text : coded("join-unfinished", {}, text);
 }
 
 /** Regularly reports the progress until `work` is done. */

@@ -1,13 +1,12 @@
 /**
- * The last step of a join, when this node has the store. A node saves its person's name and the public key of their
- * recovery phrase. Each store knows the person's name and phrase too, so this copies what one side lacks (people.md
- * §4).
+ * The last step of a join: makes this node and the store that it has joined agree on the user's name and recovery
+ * phrase (people.md §4). Each side may know something that the other lacks.
  *
- * The node takes the person's name, and the phrase of a recovery, unless it has its own. After an invite, it adds its
- * own recovery phrase to a person that has none.
+ * If Ben joins on a new laptop with his phrase (a *recovery*), the laptop learns his name from the store, and remembers
+ * the phrase's public key. If he joins with an invite, and the laptop has a phrase, the store gets that phrase, so that
+ * it can bring him back later. Nothing that either side has already is replaced.
  *
- * A *recovery* is a join with a phrase. The phrase opens a *recovery key* in the store, which admits this node as a
- * device of its person. A phrase *covers* a store in which it has such a key.
+ * The store knows a user as a *person*, a group of keys. A phrase acts there through its *recovery key*.
  */
 import type { Store } from "@lattice/kernel";
 import type { Clock, PubKey, Reason } from "@lattice/model";
@@ -43,14 +42,12 @@ export async function reconcilePerson(
     await people.useName(system.personName(author).slice(0, NODE_NAME_CHARS_MAX));
   if (phrase !== undefined) await takeRoleOfPhrase(root, { people, clock, phrase });
 
-  // This is the public key of the node's own phrase, if it has one. A link or a recovery returns to a person that
-  // exists, so only an invite adds the phrase.
+  // A link or a recovery returns to a person that exists, so only an invite adds the phrase.
   const { phraseKey } = people;
   if (!isInvited || phraseKey === undefined || system.recoveryKeyOf(author) !== undefined) return [];
   // A phrase that the store has had before may have been removed because it has leaked, so it is not added again.
   if (isKnownPhrase(root, phraseKey))
     return ["the recovery phrase no longer covers this node in this store: make a new one"];
-  // `addPhraseTo` adds the phrase, and returns false if the store does not allow that now.
   const isAdded = await people.addPhraseTo(root);
   return isAdded ? [] : ["the recovery phrase does not cover this store yet"];
 }

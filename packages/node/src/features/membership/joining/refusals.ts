@@ -1,7 +1,6 @@
 /**
  * The reasons for which a member refuses a join. The member throws a `refusal`, and the newcomer passes what it
- * receives to `explainRefusal`. The *newcomer* is the node that asks to join. A *keeper*, a server that stores a team's
- * encrypted writes, answers joins like a member.
+ * receives to `explainRefusal`. The *newcomer* is the node that asks to join. A keeper answers joins like a member.
  *
  * A general error code, a text and the refusal's name travel between the two. The newcomer looks the refusal up in the
  * same table, to find the *problem*, which is the code that apps act on, and the advice. Release 0.6 sends no name, and
@@ -39,6 +38,7 @@ const REFUSALS = {
     problem: INVALID,
     text: "the inviter is no longer allowed to invite: ask an admin for an invite",
   },
+  // The invite is older than the removal of the member that shows it.
   stale: {
     code: DENIED,
     problem: "removed",

@@ -1,7 +1,6 @@
 /**
- * Sends a newcomer's request to join to its *contacts*, the members and keepers that its token names, until one admits
- * it. A *newcomer* is a node that wants to join. A *keeper* is a server that stores and forwards a team's encrypted
- * writes.
+ * Sends this node's request to join to its *contacts*, the members and keepers that its token names, until one admits
+ * it. If none does, it chooses the most helpful error for the user.
  *
  * It dials the inviter first, the other admins and keepers a little later, and last the other members, if the invite
  * lets them admit. The dials overlap, but only one member is asked at a time, so that only one admits. A node that
@@ -263,9 +262,9 @@ function nobodyAvailable(contacts: Contacts, failures: Failures): Reason {
   // A refusal by the inviter would have ended the join, so the inviter has not answered. The user must wait for the
   // inviter if another contact does not know the invite, or if an admin or keeper has refused.
   const isInviteUnknown = tried.some((each) => codeIn(each)?.data["cause"] === "unknown-invite");
-  const ofAdmins = [...failures].filter(([peer]) => isAdmin(contacts, peer)).map(([, each]) => each);
-  const needsInviter = isInviteUnknown || (hasInvite(contacts) && ofAdmins.some(isAnswer));
-  const verdict = ofAdmins.some(isRefusal) ? "refuse this invite" : "cannot admit this node now";
+  const adminFailures = [...failures].filter(([peer]) => isAdmin(contacts, peer)).map(([, each]) => each);
+  const needsInviter = isInviteUnknown || (hasInvite(contacts) && adminFailures.some(isAnswer));
+  const verdict = adminFailures.some(isRefusal) ? "refuse this invite" : "cannot admit this node now";
   const cause = needsInviter
     ? `the inviter does not answer, and the others ${isInviteUnknown ? "do not know this invite" : verdict}`
     : `no ${needed} is available`;

@@ -1,10 +1,10 @@
 /**
- * Signs an *enrolment*: the writes, or *intentions*, that admit a node to a store (people.md §3, §4, §6). That node,
- * the *newcomer*, signs them with a key that the store knows already, and the member that it has asked takes them into
- * its log. There are two such keys:
+ * Signs the writes with which a joining node, the *newcomer*, admits itself to a store: its *enrolment* (people.md §3,
+ * §4, §6). The member that it has asked only adds them to its log, and so need not be an admin. The newcomer signs with
+ * a key that has a role in the store already:
  *
- * - A *ticket* is the key of an invite. It only admits others.
- * - A recovery key, which a phrase has opened, admits a new device to its person.
+ * - the key that follows from its invite's secret, called a *ticket*, or
+ * - the *recovery key* that its user's recovery phrase decrypts.
  */
 import type { Offered } from "@lattice/kernel";
 import {
@@ -84,7 +84,7 @@ export function enrolByRecoveryKey(
   const { after } = offer;
   const step = { ...admission(device, placement, { name, ...(after.length > 0 && { after }) }), cites };
 
-  // An intention must be dated after all that it cites.
+  // A write must be dated after all that it cites.
   let { timestamp } = end;
   for (const id of cites) if (idTimestamp(id) >= timestamp) timestamp = idTimestamp(id) + 1n;
   return signChain(recovery, [step], {
@@ -98,7 +98,6 @@ function foundsPerson(invite: Signer, { person }: Placement): boolean {
   return equalBytes(person, invite.publicKey);
 }
 
-/** A *placement* is what an admitted key gets: a role, in a person, in a store. */
 function placementOf({ genesisId, person, role }: Offer): Placement {
   return { genesisHash: idHash(genesisId), person, role };
 }

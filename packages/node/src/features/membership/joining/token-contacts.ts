@@ -3,8 +3,7 @@
  * can then join while the token's maker is offline or unreachable. A token has room for only a few of each, so the most
  * useful come first.
  *
- * A *keeper* is a server that stores and forwards a team's encrypted writes. A *root* is a store without a parent,
- * which holds the members.
+ * A *link* is a token that admits nobody, and only leads a member back. `root` is the store that holds the members.
  */
 import type { Store } from "@lattice/kernel";
 import type { PubKey } from "@lattice/model";

@@ -1,7 +1,7 @@
 /**
- * Checks an *enrolment* before a member takes it into its log (people.md §3, §6). An enrolment is the few signed
- * writes, or *intentions*, with which a node admits itself. This file calls them *steps*. That node, the *newcomer*,
- * signs them with the key of its invite, a *ticket*, or with the *recovery key* that its phrase opens.
+ * Checks the few signed writes with which a joining node, the *newcomer*, admits itself, before a member adds them to
+ * its log (people.md §3, §6). Together they are its *enrolment*, and each is a *step*. The newcomer signs them with the
+ * key of its invite, a *ticket*, or with the *recovery key* that its phrase opens.
  *
  * The newcomer is not trusted. With only a part of an enrolment, the log could have a recovery key that the newcomer
  * has chosen, but not its device. So the log must be able to take all steps at once, each step must be valid, and
