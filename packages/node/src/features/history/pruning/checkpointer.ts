@@ -162,7 +162,7 @@ export class Checkpointer {
     const { isErasure = false, rival, before, signal } = request;
     await this.#assertPossible(store);
     if (request.accepts !== true) this.#assertUndisputed(store);
-    await childCuts.follow(store, { isDue: true });
+    await childCuts.follow(store, { isUrgent: true });
     if (childCuts.lacksCut(store))
       throw new LatticeError(
         "failed-precondition",

@@ -1,5 +1,6 @@
 /**
- * Writes the cuts that revocations still lack in child stores (weaver.md §7). Service.
+ * Applies a member's removal, or lower role, to the team's child stores in which that has not happened yet (weaver.md
+ * §7). Service.
  *
  * A revocation is an op in the *root*, the store that lists the members. In each child, the member's writes count until
  * an admin writes a *cut* there, which names the last ones that stay. The revoker writes those that it can. But it may
@@ -51,10 +52,10 @@ export class ChildCuts {
   /**
    * Writes the cuts that a child lacks. Never rejects; a later call tries again.
    *
-   * With `isDue`, it cuts without asking `mayCut`, because a checkpoint is about to make the present writes final. That
-   * applies only to members that have writes in this copy, since any other has none to become final.
+   * With `isUrgent`, it cuts without asking `mayCut`, because a checkpoint is about to make the present writes final.
+   * That applies only to members that have writes in this copy, since any other has none to become final.
    */
-  async follow(store: Store, { isDue = false } = {}): Promise<void> {
+  async follow(store: Store, { isUrgent = false } = {}): Promise<void> {
     const { catalog } = this.#options;
     try {
       const root = catalog.rootOf(store)?.store;
@@ -65,7 +66,7 @@ export class ChildCuts {
       if (revocations.length === 0 || !isWhole(store) || store.gate.check("automatic-write")) return;
       await Promise.all(
         revocations.map((each) =>
-          this.#complete(store, each, { root, isDue: isDue && hasWritesOf(store, each.member) }),
+          this.#complete(store, each, { root, isUrgent: isUrgent && hasWritesOf(store, each.member) }),
         ),
       );
     } catch {
@@ -97,7 +98,7 @@ export class ChildCuts {
   async #complete(
     child: Store,
     revocation: Revocation,
-    { root, isDue }: { root: Store; isDue: boolean },
+    { root, isUrgent }: { root: Store; isUrgent: boolean },
   ): Promise<void> {
     const { name, member, untilMs } = revocation;
     const write = (tips: IntentionId[]) => writeCut(child, { revocation: name, member, tips });
@@ -115,14 +116,14 @@ export class ChildCuts {
       // The row adds up the tips of all cuts, but an op with more than `CUT_TIPS_MAX` would have no effect.
       await write(cut!.tips.slice(0, CUT_TIPS_MAX) as IntentionId[]);
     } else if (duty === "write") {
-      if (!isDue && completenessOf(this.#copyOf(child, revocation)) === "likely") {
+      if (!isUrgent && completenessOf(this.#copyOf(child, revocation)) === "likely") {
         // A copy that is only likely to be complete syncs first. If a sync is running, the call that has started it
         // writes the cut.
         if (this.#isFetching(child, revocation)) return;
         await this.#fetchRest(child, revocation);
       }
       // The sync may have brought another admin's cut, or shown that writes are missing.
-      if (child.system.cutOf(name) === undefined && (isDue || this.mayCut(child, revocation)))
+      if (child.system.cutOf(name) === undefined && (isUrgent || this.mayCut(child, revocation)))
         await write(cutTipIds(child, member, untilMs));
     }
   }

@@ -1,14 +1,14 @@
 /**
  * Gives a former member a role again, when an admin asks for it (people.md §3, §5).
  *
- * A person is a group of keys: devices, recovery keys and invites. Usually all keys that have gone together return
- * together, each with a new grant. But a key can also be out because its admission is *cut*: it lies beyond the last op
- * that a revocation of the admitter has kept. There are two such cases:
+ * A user has several keys, together called a *person*. Usually those that have gone together return together, each with
+ * a new grant of a role. But a key can also be out although nobody has removed it, because its admission is *cut*: the
+ * key that admitted it was revoked, and that revocation has not kept the op. There are two such cases:
  *
- * - It has joined with an invite, or *ticket*, whose *closing* had not seen that use. A closing is the revocation that
- *   ends a ticket, and lists the uses that count. A further closing then keeps that use.
- * - A revoked key has added it as a device. It returns to that person, or becomes a person of its own if a stranger
- *   could be behind it.
+ * - Ben joins with an invite (a *ticket*), and Ann revokes, or *closes*, that invite before she has heard of him. A
+ *   further closing that lists his use brings him back with all his writes.
+ * - Ben's laptop adds a phone, and is then removed as of an earlier time. The phone returns as Ben's, or becomes a
+ *   person of its own if a stranger could be behind it.
  */
 import {
   advice,
@@ -84,8 +84,7 @@ export async function readmit(
     warnings.push(
       `${system.memberName(member) || "the device"} returns as a person of its own: it stays if you remove the person that had added it`,
     );
-  // includesBytes(system.recoveryKeys => A person's recovery phrase opens its recovery key, so the phrase works again
-  // once that key is back.
+  // A person's recovery phrase opens its recovery key, so the phrase works again once that key is back.
   if (keys.some((key) => includesBytes(system.recoveryKeys(), key)))
     warnings.push(
       coded(

@@ -1,6 +1,7 @@
 /**
- * Refuses a revocation whose signer does not *outrank* its targets, the keys to revoke. `judgeRank` decides, `Obstacle`
- * explains each case, and this file has the words.
+ * Refuses a removal, or a lower role, if the user lacks the right to it, and says who has that right. The key that
+ * signs must *outrank* each *target*, each key to revoke. `judgeRank` decides, `Obstacle` explains each case, and this
+ * file has the words.
  *
  * Within a person, older keys outrank younger ones. The oldest is usually the *recovery key*, which the user's recovery
  * phrase opens. Say Ben wants to remove his laptop from his newer phone. He is told to give the phrase.

@@ -1,6 +1,7 @@
 /**
- * Connects the rules of a revocation, in `rules/`, with a real *root*: the store that lists a team's members. It
- * gathers the facts for a plan, and turns the rules' verdicts into *steps*: ops that are still to be signed. Driver.
+ * Builds the unsigned ops, or *steps*, that `Revoker` writes when it removes a member or lowers its role. The decisions
+ * are in `rules/`. This file gives those rules the facts of a real *root*, the store that lists a team's members, and
+ * turns their verdicts into ops. Driver.
  *
  * A revocation takes a role from some keys, its *targets*. Its *cut* names each target's last writes that still count,
  * the *tips*. All other writes of the target lose their effect.

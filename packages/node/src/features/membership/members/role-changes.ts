@@ -33,7 +33,7 @@ import { ownActor, type Actor } from "../people/actor.ts";
 import { presentKeys } from "../people/grants.ts";
 import { assertNoEviction } from "./preview/cut-warnings.ts";
 import { assertNoneStranded, strandedAmong, strandedCircles } from "./preview/stranded-circles.ts";
-import { notAMember } from "./departures.ts";
+import { notAMember } from "./leaver.ts";
 import { transferOwnership } from "./transfer-ownership.ts";
 import { keepWrites, type KeepRequest, type Kept } from "./keep-writes.ts";
 import { includesBytes } from "./key-checks.ts";
@@ -87,8 +87,8 @@ export class RoleChanges {
     // If this node is its person's only key, it *steps down*: it lowers its own role, which cuts nothing.
     const mayCut = takesRole && root.system.keysOf(member).some((key) => !equalBytes(key, root.author));
     const isSynced = !mayCut || (await this.#sync(root, request));
-    const cutsBlindly = mayCut && !isSynced && request.force !== true && request.isDryRun !== true;
-    if (cutsBlindly && this.#isRestored(root, [])) throw restoredCopy(SYNC_FIRST);
+    const cutsWithoutSync = mayCut && !isSynced && request.force !== true && request.isDryRun !== true;
+    if (cutsWithoutSync && this.#isRestored(root, [])) throw restoredCopy(SYNC_FIRST);
     return await this.#writer.write(root, { ...request, actor, isSynced });
   }
 
@@ -159,8 +159,8 @@ export class RoleChanges {
     const root = this.#options.catalog.openRootOf(store);
     const isSynced = await this.#sync(root, request);
     const actor = this.#actorOf(root, request.phrase);
-    const cutsBlindly = !isSynced && request.isDryRun !== true;
-    if (cutsBlindly && this.#isRestored(root, [])) throw restoredCopy(SYNC_FIRST);
+    const cutsWithoutSync = !isSynced && request.isDryRun !== true;
+    if (cutsWithoutSync && this.#isRestored(root, [])) throw restoredCopy(SYNC_FIRST);
     return await transferOwnership(
       root,
       { ...request, isSynced, actor },

@@ -1,5 +1,6 @@
 /**
- * Turns one change of a role into ops, and writes them.
+ * Writes the ops for one change of a role that a user has asked for, once `RoleChanges` has synced and has chosen the
+ * key that signs.
  *
  * A *person* is a group of keys: devices, recovery keys and invites. Each key has its own role, so one change takes
  * several ops. `Role.UNSPECIFIED` is no role at all. The *actor* signs the ops: this node, or the recovery key that the

@@ -1,5 +1,6 @@
 /**
- * Keeps a removed device's honest writes in the child stores in which the remover cannot write the cut (people.md §2).
+ * Keeps a removed device's honest writes in a team's child stores, when its remover is not an admin or cannot write
+ * there now (people.md §2).
  *
  * A *cut* names the last writes of a revoked member that count, and only admins write one in a child store. Those last
  * writes are its *tips*. So if Ben, a writer, removes his phone, an admin's node writes those cuts, perhaps before it

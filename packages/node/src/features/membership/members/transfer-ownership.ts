@@ -1,9 +1,10 @@
 /**
- * Makes another person, the *heir*, the only owner of a *root*, the store that lists a team's members (people.md §5). A
- * *person* is a group of keys: devices, invites, and the recovery keys that its phrases open.
+ * Makes another person, the *heir*, the only owner of a team, when its owner asks for that (people.md §5). Messages
+ * call this a hand-over. `root` is the store that lists the members. A *person* is a group of keys: devices, invites,
+ * and the recovery keys that its phrases open.
  *
  * Among owners, the one that got the role earlier *outranks* the others, and may revoke them. So a promotion alone
- * would leave the heir below all present owners, and any of them could remove it. A hand-over therefore also lowers
+ * would leave the heir below all present owners, and any of them could remove it. A transfer therefore also lowers
  * every other owner key to admin. The *actor*, which signs the ops, must outrank them all. It is this node or the
  * recovery key of its person, and it *steps down* last: it lowers its own role to admin.
  */
@@ -70,7 +71,7 @@ export async function transferOwnership(
   await grantRole(root, promoted, { ...granting, isDryRun: true });
   const revoked = await revoker.revoke(root, { ...lowering, isDryRun: true });
   const devices = devicesAmong(root, [...promoted, ...lowering.targets, actor.key]);
-  // Every hand-over gets this warning. Nobody can revoke the store's first key, so it can only step down. Unlike a
+  // Every transfer gets this warning. Nobody can revoke the store's first key, so it can only step down. Unlike a
   // revocation, that goes by dates alone. So the key can still write as an owner with a false, earlier date.
   const warnings = [
     "modified software can undo this with the key or the phrase that has created the store: if that is in hostile hands, copy the store",

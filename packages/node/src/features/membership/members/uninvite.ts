@@ -57,7 +57,9 @@ export class InviteWithdrawal {
     // - It is a key without any role, not even "read". It has then ended already. With a role, it can still be closed.
     // - It is old. Only a dry run throws here, because a real run gets the same error from `assertEffect` below.
     const { inviter, usedBy } = root.system.invite(secretHash)!;
-    if (usedBy.length > 0 && (key === undefined ? isDryRun : !root.roster.can(key, "read")))
+    const isUsedUp = usedBy.length > 0;
+    const isErrorIfUsedUp = (): boolean => (key === undefined ? isDryRun : !root.roster.can(key, "read"));
+    if (isUsedUp && isErrorIfUsedUp())
       throw new LatticeError("failed-precondition", describeVoid(VoidReason.uninviteUsed));
 
     if (key !== undefined) {

@@ -40,7 +40,7 @@ async function prune(turn: Turn, kind: "prune" | "erase" | "forge"): Promise<voi
   const { chronicle, plan } = cast;
   const basis = chronicle.checkpointOf(site.child);
   if (kind !== "erase" && undoesErasure(turn, basis)) return;
-  if (!(await seatOneOf(turn, adminsAt(cast, site))) || !(await writeCuts(turn, { isDue: true }))) return;
+  if (!(await seatOneOf(turn, adminsAt(cast, site))) || !(await writeCuts(turn, { isUrgent: true }))) return;
   const { child, clock } = site;
   await checkVerdicts(cast, site);
   if (kind === "erase" && child.gate.find("locked")) return cast.count("erasures that wait for a key");

@@ -86,11 +86,11 @@ export async function runMaintenance(turn: Turn): Promise<void> {
   if (hasRevocations && (await seatOneOf(turn, admins))) await writeCuts(turn);
 }
 
-/** Resolves with whether each revocation has its cut. See `ChildCuts.follow` for `isDue`. */
-export function writeCuts(turn: Turn, { isDue = false } = {}): Promise<boolean> {
+/** Resolves with whether each revocation has its cut. See `ChildCuts.follow` for `isUrgent`. */
+export function writeCuts(turn: Turn, { isUrgent = false } = {}): Promise<boolean> {
   const { child, device: user } = turn.site;
   return withServices(turn, { user }, async ({ childCuts }) => {
-    await childCuts.follow(child, { isDue });
+    await childCuts.follow(child, { isUrgent });
     return !childCuts.lacksCut(child);
   });
 }

@@ -1,6 +1,6 @@
 /**
- * Deals with keys that a revocation would have left out, had an admin not given them a role at the same time
- * (people.md §5).
+ * Removes a device that should have gone with a removal, but has stayed because an admin promoted its user at the same
+ * time (people.md §5).
  *
  * Say a thief adds a device X with Ben's stolen laptop. Ben removes the laptop as of the theft, which *cuts* the
  * admission of X: it no longer counts. Meanwhile Ann, who has not heard of that, promotes Ben. That grants a role to

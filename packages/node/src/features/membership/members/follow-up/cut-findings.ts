@@ -1,11 +1,11 @@
 /**
- * Tells the user about the side effects of revocations, after they have happened (weaver.md §7).
+ * Warns the user of the accidents that a removal or a lower role has caused (weaver.md §7).
  *
- * A revocation names a *cut*: the member's last writes that count. All its other writes lose their effect, including
- * honest ones that the revoker had not seen, and the admissions and removals among them. No rule can tell those from a
- * thief's, so a person must decide. Admins hear of members that are out or in by accident, and of writes that they
- * could keep. A member that has a role hears of its own writes that are cut. Most of these messages end after seven
- * days.
+ * A revocation keeps only those writes of the member that its author has seen. All others are *cut*: they lose their
+ * effect. Say Ben admits Cara while he is offline, and Ann removes him meanwhile. Cara is then out, although nobody
+ * meant that. No rule can tell such a write from a thief's, so a human must decide. Admins hear of members that are out
+ * or in by accident, and of writes that they could keep. A member hears of its own cut writes. Most of these messages
+ * end after seven days.
  *
  * `findings` are shown in the status of a store, and `warnings` with each reply. A *root* is the store that lists the
  * members, and its children share them. A *person* is a group of keys: devices, invites, and the *recovery keys* that

@@ -1,8 +1,10 @@
 /**
- * Bounds the writes and files that removed devices may still deliver, in a *handover* (weaver.md §7). Without a bound,
- * a removed person could fill the disks of the team. The count starts at the latest revocation of any of their keys.
+ * Limits how much data a node takes from a removed person (weaver.md §7). A removed device may still deliver the writes
+ * and files that it made offline before its removal. That is a *handover*. Without a limit, it could fill the disks of
+ * the team.
  *
- * A revocation's *cut* names the device's last writes that count. So the writes beyond it are charged as handed over.
+ * The removal's *cut* names the device's last writes that count, so all writes beyond it are charged as handed over.
+ * The count starts at the latest revocation of any of the person's keys.
  *
  * The bound is for the whole person, who could otherwise multiply it by adding devices beforehand. Writes are counted
  * in the logs, so those that other nodes have taken count too. Files stay where they were taken, so each node notes its

@@ -1,7 +1,8 @@
 /**
- * Decides whether a removed device may still deliver its last writes, in a *handover*, and into which stores
- * (weaver.md §7). A removal has a *cut* in each store, which names the device's last writes that count. The delivered
- * writes must lie beyond it, so that none counts unless an admin keeps it.
+ * Decides whether this node takes the writes that a removed device has made offline, and into which stores (weaver.md
+ * §7). That delivery is a *handover*. A removal has a *cut* in each store, which names the device's last writes that
+ * count. A store takes further ones only once it has that cut, so that none of them counts unless an admin chooses to
+ * keep it.
  *
  * `root` is the store that lists the members. A *term* is one grant of a role to a key.
  */
@@ -34,8 +35,9 @@ export function removalOf(root: Store, member: PubKey, membership: Membership): 
   if (last === undefined || !system.isFormerMember(member)) return undefined;
   // `terms` lacks a grant that the device has given up by itself. That has no cut, so a write with a false, earlier
   // date would count under it.
-  if (system.standingOf(member)!.terms.filter(({ role }) => mayWrite(role)).length > terms.length)
-    return undefined;
+  const writingGrants = system.standingOf(member)!.terms.filter(({ role }) => mayWrite(role));
+  const hasGrantWithoutCut = writingGrants.length > terms.length;
+  if (hasGrantWithoutCut) return undefined;
 
   // Ids sort by time, so this is the first revocation of the last grant.
   const [firstId] = last.revocations.map(({ id }) => id).sort(compareBytes);

@@ -63,7 +63,8 @@ export function screenWrites(store: Store, offered: readonly Offered[], limits: 
     if (typeof write === "string" || !equalBytes(write.author, limits.author)) return end("rule");
     if (passed.length === 0 && history.holds(write)) continue;
     const isNext = ends.some((id) => equalBytes(id, write.storePrev));
-    if (!isNext || hlcToMs(write.timestamp) >= limits.untilMs || !isAllowed(store, write)) return end("rule");
+    const isAfterRemoval = hlcToMs(write.timestamp) >= limits.untilMs;
+    if (!isNext || isAfterRemoval || !isAllowed(store, write)) return end("rule");
     if (!hasParents(store, write)) return end("parent");
     cost += costOf(write);
     if (cost > limits.bytesMax) return end("rule");

@@ -1,5 +1,6 @@
 /**
- * Says that a removal or a lower role ends a *link*: an open invite with several uses, for a group (people.md §3).
+ * Warns an admin that removing a member, or lowering its role, also ends an invite for a group (people.md §3). Such an
+ * invite has several uses, and messages call it a *link*.
  *
  * Say Ann has posted a link, and then removes Ben. He could join again with it under a new key, so it ends too. Ann
  * must know that, because others may still want to join.

@@ -1,5 +1,6 @@
 /**
- * Finds the writes of a removed device that nobody could read even if an admin lets them count again (circles.md §3).
+ * Warns an admin who chooses to keep a removed device's last writes, if nobody would be able to read some of them
+ * (circles.md §3).
  *
  * A *circle* is a part of a team with encryption keys of its own. A device that writes there while offline may make a
  * key, and announces it with a *note* in the team's root store. After its removal, its encrypted values can arrive

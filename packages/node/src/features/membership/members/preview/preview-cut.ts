@@ -1,5 +1,6 @@
 /**
- * Shows what a revocation would keep and cut, for a dry run and for the reply to a real one (weaver.md §7).
+ * Counts the writes and the members that a removal, or a lower role, would keep and undo. The user sees that in a dry
+ * run, and in the reply to a real one (weaver.md §7).
  *
  * A revocation's *cut* keeps those writes of the revoked keys, its *targets*, that this node has, or only those dated
  * before `sinceMs`. The others lose their effect, and so do the admissions among them. An author numbers its writes in

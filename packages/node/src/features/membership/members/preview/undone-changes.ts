@@ -1,7 +1,7 @@
 /**
- * Warns of the changes that a revocation as of an earlier time undoes. Those are removals from the team or a circle,
- * readmissions, lower roles, and changes of the keepers. A *circle* is a part of a team with encryption keys of its
- * own. A *keeper* is a server that stores the team's writes.
+ * Warns a user who removes an admin as of an earlier time that this also undoes what the admin has changed since. That
+ * may be removals from the team or from a *circle* (a part of it with its own encryption keys), readmissions, lower
+ * roles, and changes of the keepers.
  *
  * If Ann removes an admin's device as of Monday, all that it has done since then is *cut*, and loses its effect. So a
  * member that it removed on Tuesday is back. After a theft that is the purpose, but Ann may have chosen too early a

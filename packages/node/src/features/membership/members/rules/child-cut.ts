@@ -1,5 +1,6 @@
 /**
- * Decides what an admin's node writes in a child store about one revocation of the root, and when (weaver.md §7). Core.
+ * Decides how an admin's node applies a member's removal, or lower role, in one child store of a team, and when it is
+ * safe to do so (weaver.md §7). `ChildCuts` gathers the facts, and writes. Core.
  *
  * The *root* store lists the members, and its children share them. In each child, a revoked member's writes count until
  * an admin writes a *cut* there, which names the last ones that stay. A cut keeps only what its author has, so one in

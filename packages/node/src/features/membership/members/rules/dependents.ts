@@ -1,6 +1,7 @@
 /**
- * Finds the *dependents* of a revocation: the keys that have their role from its *targets*, the revoked keys. It says
- * which dependents lose that role (people.md §5). Core.
+ * Finds out who else loses their role when a member is removed as of an earlier time, so that the user can be warned,
+ * or can keep them (people.md §5). The revoked keys are the *targets*, and the keys that have their role from those are
+ * *dependents*. Core.
  *
  * Say Ben admits Cara on Tuesday, and Cara admits Dan. If Ben is removed as of Monday, Cara's admission is *cut*: it
  * has no effect. So she loses her role, and Dan loses his too.

@@ -1,13 +1,15 @@
 /**
- * Decides which invites end with a revocation, so that its *targets*, the revoked keys, cannot get their role back
- * (people.md §3, §5). Core.
- *
- * An invite is a key, and anybody who has seen its token can sign with it, even with an earlier date. *Closing* it is a
- * revocation that names the uses which count, so it evicts the users that this node has not seen. *Withdrawing* it only
- * makes members refuse it, and it is closed after the next sync.
+ * Decides which invites must end when a member is removed or gets a lower role (people.md §3, §5). The revoked keys are
+ * the *targets* of the `plan`. Core.
  *
  * Say Ann removes Ben, who has made an invite for Cara. Ben knows its token, and could join with it under a new key. So
- * that invite is closed too. An invite for a *group* is one with several uses.
+ * every invite that a target may know ends too. There are two ways to end one:
+ *
+ * - To *close* it revokes the invite's key, and lists the joins that count. Nobody can add one later, even with a false
+ *   date. But an honest newcomer whom this node has not heard of yet is out.
+ * - To *withdraw* it only makes members refuse it. That evicts nobody, and the invite is closed after a later sync.
+ *
+ * Closing is the rule, and `mayWaitForSync` has the exception. An invite for a *group* is one with several uses.
  */
 import { bytesKey, type PubKey } from "@lattice/model";
 import { keyInviteId, Role, type SystemState } from "@lattice/systemstore";
@@ -24,40 +26,46 @@ export function inviteEndingsOf(plan: RevocationPlan): { toClose: PubKey[]; toWi
 }
 
 /**
- * The invites that a target could use. It leaves out those that stay closed, and those that the *actor*, which signs
- * the revocation, may not revoke.
+ * The invites with which a target could get its role back. It leaves out those that stay closed, and those that the
+ * *actor*, which signs the revocation, may not revoke.
  */
 export function invitesToEnd(plan: RevocationPlan): PubKey[] {
   const { system } = plan.root;
-  const { actor, targets, role, isOfDevice } = plan.request;
-  // A target knows the secret of the invite that it has used. If a whole person is revoked, and not only a device, all
-  // invites among its keys are known too.
-  const knownKeys = new Set(
-    targets
-      .flatMap((key) => [
-        key,
-        ...admittersOf(system, key),
-        ...(isOfDevice === true ? [] : system.keysOf(key)),
-      ])
-      .map(bytesKey),
-  );
-  const isUsable = (invite: PubKey): boolean =>
-    // A removed member could return under new keys with any invite for a group.
-    (role === Role.UNSPECIFIED && isForGroup(system, invite)) ||
-    knownKeys.has(bytesKey(invite)) ||
-    // A target has made it.
-    admittersOf(system, invite).some((maker) => plan.isTarget(maker)) ||
-    // An invite opens again if a target has closed it, and the revocation takes the effect of that op away.
+  const { actor, role } = plan.request;
+  const isRemoval = role === Role.UNSPECIFIED;
+  const knownKeys = keysKnownToTargets(plan);
+  const wasEverInvite = (key: PubKey): boolean => system.inviteTermOf(key) !== undefined;
+  const isMadeByTarget = (invite: PubKey): boolean =>
+    admittersOf(system, invite).some((maker) => plan.isTarget(maker));
+  // The revocation may undo, or *cut*, a target's latest ops. If one of those has closed an invite, that opens again.
+  const reopens = (invite: PubKey): boolean =>
     closingsOf(system, invite).some((closing) => plan.cuts(closing));
+  // Many people have seen an invite for a group, so a removed member may know any of those.
+  const isUsableByTarget = (invite: PubKey): boolean =>
+    (isRemoval && isForGroup(system, invite)) ||
+    knownKeys.has(bytesKey(invite)) ||
+    isMadeByTarget(invite) ||
+    reopens(invite);
   return system
     .allKeys()
-    .filter((key) => system.inviteTermOf(key) !== undefined && isUsable(key))
+    .filter((key) => wasEverInvite(key) && isUsableByTarget(key))
     .filter((key) => needsClosing(system, { key, closer: actor }, (closing) => !plan.cuts(closing)));
 }
 
 /**
+ * The targets, and the keys that have admitted them, because a target knows the invite that it has joined with. If a
+ * user is revoked with all their keys, and not only one device, this also has the invites among those keys.
+ */
+function keysKnownToTargets({ root: { system }, request }: RevocationPlan): Set<string> {
+  const keysOfUser = (target: PubKey) => (request.isOfDevice === true ? [] : system.keysOf(target));
+  const keys = request.targets.flatMap((key) => [key, ...admittersOf(system, key), ...keysOfUser(key)]);
+  return new Set(keys.map(bytesKey));
+}
+
+/**
  * Without a sync, closing somebody else's invite for a group would evict its newest users. So such an invite is only
- * withdrawn for now. But `sinceMs` or `force` suggests a theft, and closing at once is then the lesser harm.
+ * withdrawn for now. But a removal that is forced, or dated back with `sinceMs`, suggests a theft, and closing at once
+ * is then the lesser harm.
  */
 function mayWaitForSync(plan: RevocationPlan, invite: PubKey): boolean {
   const { system, author } = plan.root;

@@ -1,5 +1,6 @@
 /**
- * Finds the devices that would lose their rows from before a merge of two persons, by a revocation (accounts.md). Core.
+ * Finds the devices that would keep their role but lose their older rows, when an admin is removed as of an earlier
+ * time (accounts.md). The user is then warned, or can keep those rows. Core.
  *
  * A *person* is a group of keys, named by its first one. Say Cara has joined twice, with her laptop and with her phone,
  * and so is two persons. A *merge* moves the phone into the laptop's person, so the phone has two grants of a role. Its

@@ -1,5 +1,6 @@
 /**
- * Decides whether a key may revoke some others, and names the obstacle if it may not (people.md §2). Core.
+ * Decides whether the user may remove a member or a device, or lower its role, and names the obstacle if they may not
+ * (people.md §2). Core.
  *
  * The *actor*, which signs, is this node's key, or the recovery key that the user's phrase opens. It must *outrank*
  * each key that it revokes, each *target*. An admin or owner outranks the keys with a lower role, and those that got

@@ -1,5 +1,6 @@
 /**
- * Decides which keys get a new grant of a role, because a revocation cuts the one that they have (people.md §5). Core.
+ * Decides which keys are admitted again when the member that has admitted them is removed as of an earlier time
+ * (people.md §5). Such a new grant of a role is a *regrant*. Core.
  *
  * Say Ben's phone admits Cara on Tuesday, and Ann removes the phone as of Monday. That *cuts* Cara's admission, so her
  * role and her writes are gone. If Ann chooses to keep her, a *regrant* brings both back.
@@ -37,7 +38,7 @@ export interface Regrant {
 /** The regrants must be written in this order. An earlier grant ranks higher, and rank decides who may revoke whom. */
 export function regrantsOf(plan: RevocationPlan): Regrant[] {
   const { system } = plan.root;
-  const forRoles = dependentsOf(plan)
+  const ofPresentKeys = dependentsOf(plan)
     .filter((each) => isKept(plan, each))
     .flatMap(({ key }) => {
       // The actor can grant at most its own role.
@@ -48,7 +49,7 @@ export function regrantsOf(plan: RevocationPlan): Regrant[] {
   // These keys only need their past writes back. A write that is dated before its author's grant counts at most as that
   // of a writer, so a higher role would not help.
   const pastWriters = [...keptFormerDevices(plan).map((key) => ({ key })), ...keptMergedKeys(plan)];
-  return [...forRoles, ...pastWriters.map((each) => ({ ...each, role: Role.WRITER }))];
+  return [...ofPresentKeys, ...pastWriters.map((each) => ({ ...each, role: Role.WRITER }))];
 }
 
 /**

@@ -70,10 +70,10 @@ export function deviceAndDescendants(system: SystemState, device: PubKey, kept: 
   // A key is admitted before it admits others, so one pass in the order of the ids finds all generations.
   admissions.sort((a, b) => compareBytes(a.id, b.id));
   const found = new Set([bytesKey(device)]);
-  const keptNames = new Set(kept.map(bytesKey));
+  const keptKeys = new Set(kept.map(bytesKey));
   const added: PubKey[] = [];
   for (const { key, by } of admissions) {
-    if (!found.has(bytesKey(by)) || found.has(bytesKey(key)) || keptNames.has(bytesKey(key))) continue;
+    if (!found.has(bytesKey(by)) || found.has(bytesKey(key)) || keptKeys.has(bytesKey(key))) continue;
     found.add(bytesKey(key));
     added.push(key);
   }
@@ -83,7 +83,7 @@ export function deviceAndDescendants(system: SystemState, device: PubKey, kept: 
 }
 
 /**
- * The present devices that a removal spares, although the removed device has added them. Say Ben retires the laptop
+ * The present devices that stay after a removal, although the removed device has added them. Say Ben retires the laptop
  * with which he has added his phone. The phone stays, unless he gives a time, `sinceMs`, which says that the laptop was
  * stolen.
  *
