@@ -224,7 +224,7 @@ export class StoreFactory {
     const schema = isBuiltIn(type) ? type.schema : undefined;
     const fields = { type, hlc, random, parent: parent?.genesisHash, windowMs, schema };
 
-    // `newcomer` is what this node tells a new store about itself. `phraseKey` is the public key of its phrase.
+    // `profile` is what this node tells a new store about itself. `phraseKey` is the public key of its phrase.
     const { phraseKey, ...founder } = people.profile;
     if (parent !== undefined || phraseKey === undefined)
       return { genesis: createGenesis({ ...fields, signer }) };

@@ -68,7 +68,6 @@ export class SoleKeys implements NodeFeature {
   /** The recovery keys of a phrase that the user has not saved yet, and that would be lost with this device. */
   unsavedKeys(root: Store): readonly PubKey[] {
     const { account, people } = this.#ports;
-    // `newcomer` is what this node tells a store about itself. Its `phraseKey` is the public key of the node's phrase.
     const phraseKey = account.unsavedPhrase === undefined ? undefined : people.phraseKey;
     return phraseKey === undefined ? [] : recoveryKeysFor(root, phraseKey);
   }

@@ -1,6 +1,7 @@
 /**
- * What a device remembers of how its user has the recovery phrase (accounts.md). The device deletes the phrase itself,
- * so this *evidence* is its only reason to believe that the user could come back with it.
+ * Remembers in which form the user has their recovery phrase: as words, in a passkey, or not at all (accounts.md). The
+ * device deletes the phrase itself. So this *evidence* is its only reason to believe that the user could come back
+ * after a sign-out or the loss of the device.
  *
  * There is one setting for each account, because a device that signs in reads a passkey before it has the account.
  */

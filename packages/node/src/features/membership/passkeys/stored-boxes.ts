@@ -1,6 +1,6 @@
 /**
- * Writes and finds the *boxes* in an *account*, a person's private root store. A box is a copy of the recovery phrase
- * that one passkey opens (accounts.md).
+ * Stores the recovery phrase in a user's account, encrypted for a passkey, and finds it again when a new device signs
+ * in with that passkey (accounts.md). Each such encrypted copy is a *box*.
  *
  * A box is a system op of a kind that the table of members does not know. Unlike the account's other records, the op
  * has no further encryption. A *keeper*, a server with a copy, must find it for a device that signs in.

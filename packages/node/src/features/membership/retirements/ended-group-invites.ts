@@ -49,10 +49,10 @@ export function endedGroupInviteWarnings({ system, roster, author }: Store, nowM
 /** Chooses the cause that the warning names: one device was removed, the person has left, or they were removed. */
 function endingBy(system: SystemState, key: PubKey, removal: weaver.Revocation): GroupInviteEnding {
   // A recovery key that has given up its role is also revoked, possibly by another person, so that it cannot backdate a
-  // write. That is a *binding*. It still counts as the will of the key's own person.
-  const isOwnWill =
+  // write. That still counts as the will of the key's own person.
+  const isVoluntary =
     isSamePerson(system, removal.by as PubKey, key) || finalizesStepDown(system, key, removal);
-  if (isOwnWill) return presentKeys(system, key).length > 0 ? "device-removal" : "leaving";
+  if (isVoluntary) return presentKeys(system, key).length > 0 ? "device-removal" : "leaving";
   const op = system.op(removal.id as IntentionId)?.op?.op;
   return op?.oneofKind === "revoke" && op.revoke.isOfDevice === true ? "device-removal" : "removal";
 }

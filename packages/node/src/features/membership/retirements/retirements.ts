@@ -139,7 +139,7 @@ export class Retirements implements NodeFeature {
       const line = retirementNotice(root, member);
       // A file that the device has never sent would block the removal. The device is silent and cannot send it, so this
       // needs force. `device` removes only this device instead of its whole person. Its `keep` is empty, because the
-      // device has added no keys that could be spared.
+      // device has added no keys that could stay.
       const request = { member, device: { keep: [] }, phrase, force: true, signal };
       const rootsWithDevice = syncedRoots.filter(({ system, author }) =>
         includesBytes(system.devicesOf(author), member),
@@ -155,19 +155,19 @@ export class Retirements implements NodeFeature {
     }
   }
 
-  /** Chooses the device to remove. Undefined if all are spared. */
+  /** Chooses the device to remove. Undefined if all must stay. */
   #leastUsed(root: Store, { roots, phrase }: Round): PubKey | undefined {
     const { system, author } = root;
     const { clock, connector } = this.#options;
     // Only the devices that the phrase has admitted are considered. A thief cannot add those. Otherwise a thief could
-    // add many devices, which would be spared as the most recent, and the honest ones would go.
+    // add many devices, which would stay as the most recent, and the honest ones would go.
     const recoveryKey = actorOf(root, phrase, clock).key;
     const recovered = system
       .devicesOf(author)
       .filter((key) => equalBytes(grantsOf(system, key)[0]!.by, recoveryKey));
 
-    // The devices that were heard last are spared, and so are connected ones, and those whose removal would take other
-    // keys along in any root. Of the rest, only the longest silent are candidates.
+    // The devices that were heard last stay, and so do connected ones, and those whose removal would take other keys
+    // along in any root. Of the rest, only the longest silent are candidates.
     const isDispensable = ({ key }: HeardDevice): boolean =>
       connector.sessionsWith(key).length === 0 && !roots.some((each) => hasAddedKeys(each, key));
     const notRecent = this.#bySilence(root, recovered).slice(0, -RECENT_DEVICES);
