@@ -24,7 +24,7 @@ export const tally: StoreType = {
   applyCut: (tx, op) => apply(tx, op, { isCut: true }),
   undo: (tx, { id, payload }, applied) => {
     const { key } = (payload as Payload).writes[0]!;
-    tx.table("counts").delete(id);
+    uncount(tx, id);
     tx.table("additions").delete(concatBytes(key, id));
     // It asks although it need not, because the answer for a covered addition must not be "never applied".
     for (const added of additionsOf(tx, key))
@@ -51,6 +51,14 @@ function apply(tx: StateTx, op: Op<Payload>, { isCut }: { isCut: boolean }): [] 
     for (const added of additionsOf(tx, key).filter(op.hasSeen!))
       tx.table("removals").put(concatBytes(added, op.id), new Uint8Array(0));
   return [];
+}
+
+/** Takes back one application. A forged snapshot can have a write applied twice, and a replay counts both. */
+function uncount(tx: StateTx, id: IntentionId): void {
+  const counts = tx.table("counts");
+  const [count = 0, isCut = 0] = counts.get(id) ?? [];
+  if (count > 1) counts.put(id, Uint8Array.of(count - 1, isCut));
+  else counts.delete(id);
 }
 
 function additionsOf(read: StateReader, element: Uint8Array): IntentionId[] {
