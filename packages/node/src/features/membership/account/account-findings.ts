@@ -140,9 +140,8 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
     .flatMap((device) => deviceStillInTeam(own, root, device));
   if (!own.hasTeam(root)) return stillInTeam;
 
-  // A device has *gone alone* if it has left the team, or was removed from it, without its person. `wasRemoved` says
-  // that another key has removed it. Only both together suggest a theft: a sign-out or the removal of the whole person
-  // does not.
+  // It suggests a theft if another key has removed a device, and its person has stayed. A sign-out does not, nor does
+  // the removal of the whole person.
   const stillInAccount = own.devices
     .filter((device) => isOutIndividually(root.system, device) && wasRemoved(root, device))
     .map((device) => deviceStillInAccount(own, root, device));

@@ -21,8 +21,10 @@ import { askSeniorsAdvice } from "../../people/rank/seniors.ts";
 import type { AccountPorts } from "../account-ports.ts";
 import { isMergeSafe, mergeWrites, type MergeWrite } from "./team-steps.ts";
 
+const NO_ROLE = Role.UNSPECIFIED;
+
 /** A recovery key of each person, ready to sign. */
-interface Merge {
+export interface Merge {
   readonly source: Actor;
   readonly target: Actor;
 }
@@ -40,7 +42,7 @@ export function mayMerge(root: Store, { source, target }: Merge): boolean {
 
 /** The caller has checked `mayMerge`. Returns warnings. */
 export async function mergePersons(root: Store, merge: Merge, ports: AccountPorts): Promise<Reason[]> {
-  const { system, roster, author } = root;
+  const { system, roster } = root;
   const { source, target } = merge;
   // These facts are read first, because the merge may change them.
   const team = teamName(root);
@@ -48,68 +50,79 @@ export async function mergePersons(root: Store, merge: Merge, ports: AccountPort
   const sourceName = system.personName(source.key);
   const targetName = system.isPersonNamed(target.key) ? system.personName(target.key) : undefined;
 
-  // An admin can pass its role on, so that the user keeps the higher of the two. The target's key is then an admin too.
+  // Only an admin can give roles. So only an admin source can make sure that the user keeps the higher of the two.
   const isSourceAdmin = mayAdminister(sourceRole);
-  if (isSourceAdmin) {
-    const lowerKeys = presentKeys(system, target.key).filter((key) => !roster.hasRole(key, sourceRole));
-    await grantRole(root, lowerKeys, { actor: source, role: sourceRole });
-  }
-
-  const otherKeys = presentKeys(system, source.key).filter(
-    (key) => !equalBytes(key, author) && !equalBytes(key, source.key),
-  );
-  // `isMember` is true only for devices, so if none is left, the other keys are recovery keys.
-  const hasOtherDevices = otherKeys.some((key) => system.isMember(key));
-  const write = (kind: MergeWrite): Promise<unknown> => {
-    if (kind === "admit") return admitThisDevice(root, target, ports);
-    if (kind === "step-down")
-      return stepDownAs(root, source, { role: Role.UNSPECIFIED, random: ports.random });
-    // If this is the source's last device, its other phrases go too. The signing key can revoke only younger ones.
-    const phrases = hasOtherDevices ? [] : otherKeys.filter((key) => roster.mayRevoke(source.key, key));
-    return revokeKeys(root, { actor: source, targets: [author, ...phrases] }, ports);
-  };
-  // Nothing is awaited between the writes, so that no peer sees this device without a role.
-  await Promise.all(mergeWrites({ isAdmin: isSourceAdmin, hasOtherDevices }).map(write));
-
-  // A name that this device has given its old person now counts for the target, which should keep its own. The target's
-  // phrase writes that, so that a later removal of this device does not bring the other name back.
-  if (targetName !== undefined && targetName !== system.personName(target.key))
-    await target.write(naming(targetName));
+  if (isSourceAdmin) await raiseTarget(root, merge, sourceRole);
+  const { hasOtherDevices } = await changePerson(root, { ...merge, isSourceAdmin }, ports);
+  if (targetName !== undefined) await restoreName(root, target, targetName);
 
   if (hasOtherDevices) return [twoMembers(root, source.key)];
-  const lowered = roster.roleOf() < sourceRole ? ", and you have the lower of the two roles" : "";
-  // An invite that several people can use ends with any removal in the team, including the revocation above.
-  const text = `you are now one member of "${team}"${lowered}. Its invites for groups have ended. Rows that only their author may edit stay those of the second one, "${sourceName}": admins can edit them, and you can copy them`;
-  return [coded("members-merged", { team }, text)];
+  return [oneMember({ team, sourceName, hasLowerRole: roster.roleOf() < sourceRole })];
+}
+
+function raiseTarget(root: Store, { source, target }: Merge, role: Role): Promise<unknown> {
+  const lowerKeys = presentKeys(root.system, target.key).filter((key) => !root.roster.hasRole(key, role));
+  return grantRole(root, lowerKeys, { actor: source, role });
+}
+
+/** Takes this device out of the source, and into the target. Says whether the source still has devices. */
+async function changePerson(
+  root: Store,
+  { source, target, isSourceAdmin }: Merge & { readonly isSourceAdmin: boolean },
+  ports: AccountPorts,
+): Promise<{ hasOtherDevices: boolean }> {
+  const { system, roster, author: thisDevice } = root;
+  const otherKeys = presentKeys(system, source.key).filter(
+    (key) => !equalBytes(key, thisDevice) && !equalBytes(key, source.key),
+  );
+  const isDevice = (key: PubKey): boolean => system.isMember(key);
+  const hasOtherDevices = otherKeys.some(isDevice);
+
+  const write = (kind: MergeWrite): Promise<unknown> => {
+    if (kind === "admit") return admitThisDevice(root, target, ports);
+    if (kind === "step-down") return stepDownAs(root, source, { role: NO_ROLE, random: ports.random });
+    // With the source's last device go the keys of its other phrases, as far as the signing key may revoke them.
+    const phraseKeys = hasOtherDevices ? [] : otherKeys.filter((key) => roster.mayRevoke(source.key, key));
+    return revokeKeys(root, { actor: source, targets: [thisDevice, ...phraseKeys] }, ports);
+  };
+  // All writes start in one turn, so that no peer sees this device without a role.
+  await Promise.all(mergeWrites({ isAdmin: isSourceAdmin, hasOtherDevices }).map(write));
+  return { hasOtherDevices };
+}
+
+/**
+ * A person has the name that one of their keys has written last. This device may have named the source, and would now
+ * rename the target. So the target's own key writes its name again, which also outlasts a removal of this device.
+ */
+async function restoreName(root: Store, target: Actor, name: string): Promise<void> {
+  if (name !== root.system.personName(target.key)) await target.write(naming(name));
 }
 
 function admitThisDevice(root: Store, target: Actor, { signer }: AccountPorts): Promise<unknown> {
   const { system, roster, author, genesisHash } = root;
-  const seat = { genesisHash, person: system.personOf(target.key), role: roster.roleOf(target.key) };
-  // An admission lifts only the earlier revocations that it names in `after`.
+  const placement = { genesisHash, person: system.personOf(target.key), role: roster.roleOf(target.key) };
+  // A revoked device returns only if its admission names the revocations that it comes after.
   const after = system.revocationsOf(author);
-  return target.write([admission(signer, seat, { ...(after && { after }) })]);
+  return target.write([admission(signer, placement, { ...(after && { after }) })]);
 }
 
-/**
- * Takes keys out of the actor's person. Their *cut*, the point after which their writes do not count, keeps all so far.
- */
+/** Takes keys out of the actor's person. All that they have written so far keeps its effect. */
 function revokeKeys(
   root: Store,
   { actor, targets }: { readonly actor: Actor; readonly targets: PubKey[] },
   { catalog, clock, random }: AccountPorts,
 ): Promise<unknown> {
-  // `isOfDevice` leaves the rest of the person in the team. `isSynced` only decides how the plan ends invites. It has
-  // no effect here, because only the plan's revocations are written.
   const plan = planRevocation(root, {
     actor: actor.key,
     targets,
-    role: Role.UNSPECIFIED,
+    role: NO_ROLE,
+    // This matters only for ending invites, a part of the plan that is not written here.
     isSynced: true,
+    // The rest of the person stays in the team.
     isOfDevice: true,
   });
-  // This writes no cut in any child store. An admin's node adds those later, and keeps the writes that are in `seen` or
-  // before `atMs`. That time is rounded up, so that it is also after a write of this very millisecond.
+  // Each child store needs a record of which writes of a revoked key count. An admin's node writes those later, and
+  // keeps all that is in `seen` or before `atMs`. That time is rounded up, to be after a write of this millisecond.
   const fieldsOf = (member: PubKey) => ({
     member,
     nonce: random.bytes(NONCE_BYTES),
@@ -118,6 +131,14 @@ function revokeKeys(
     atMs: BigInt(Math.ceil(clock.now()) + 1),
   });
   return actor.write(targets.map((member) => revocationStep(root, plan, fieldsOf(member))));
+}
+
+/** The warning for a user who is now one person. Like any revocation, the merge ends the team's invites for groups. */
+function oneMember(facts: { team: string; sourceName: string; hasLowerRole: boolean }): Reason {
+  const { team, sourceName, hasLowerRole } = facts;
+  const lowered = hasLowerRole ? ", and you have the lower of the two roles" : "";
+  const text = `you are now one member of "${team}"${lowered}. Its invites for groups have ended. Rows that only their author may edit stay those of the second one, "${sourceName}": admins can edit them, and you can copy them`;
+  return coded("members-merged", { team }, text);
 }
 
 /** The warning for a user who is still two persons. `sourceKey` is any key of the source. */

@@ -136,8 +136,8 @@ async function endInTeams(own: OwnAccount, phrases: readonly OldPhrase[]): Promi
         reason`the old phrase still works: ${reasonOf(error)}`,
       ]);
       // If a lost phrase still works in a team of the account, `phraseAddedLate` warns of that already.
-      const isSaid = old.words === undefined && own.hasTeam(root);
-      if (!isSaid) warnings.push(...lines.map((line) => reason`${name}: ${line}`));
+      const isWarnedElsewhere = old.words === undefined && own.hasTeam(root);
+      if (!isWarnedElsewhere) warnings.push(...lines.map((line) => reason`${name}: ${line}`));
     }
   return warnings;
 }
@@ -148,7 +148,6 @@ async function endIn(own: OwnAccount, root: Store, { phraseKey, words }: OldPhra
   // This throws if the store takes no change of this person's own keys now.
   root.gate.assert("device-write");
   // The person must not be left without any phrase, so `addPhraseTo` first adds the new one if it is missing.
-  // `newcomer.phraseKey` is the public key of the phrase that this node now uses.
   const hasNewPhrase = canRecoverWith(root, people.phraseKey!) || (await people.addPhraseTo(root));
   if (!hasNewPhrase) return ["the old phrase still works, because the store takes no new one yet"];
   const keys = recoveryKeysFor(root, phraseKey).filter((key) => root.roster.can(key, "read"));

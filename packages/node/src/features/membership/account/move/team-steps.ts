@@ -1,6 +1,6 @@
 /**
  * Decides what a device does in each of its teams when it moves into another account (accounts.md). Core of
- * `transferAccount` and `mergePersons`.
+ * `transferTeam` and `mergePersons`.
  *
  * Say Ann has joined a team twice: on her laptop with one account, and on her phone with another. The team sees two
  * persons. Now the laptop moves into the phone's account. The laptop's person is the *source*, and the phone's is the

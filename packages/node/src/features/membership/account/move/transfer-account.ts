@@ -1,30 +1,23 @@
 /**
- * The last step of a device's move, when it is a member of both the former account and the new one (accounts.md).
+ * The last step when a device moves to another account of its user, as after a lost phrase (accounts.md). The device
+ * has entered the new account, and still has the former one.
  *
- * It gives the new account the former one's recovery phrases, teams and private tables, and then deletes this device's
- * copy of the former account. Each part can be repeated, so a second attempt finishes what a crash has interrupted.
- *
- * A team may know the user as two persons, one from each account. The *source* is this device's person, and the
- * *target* is that of the new account. `teamSteps` decides whether they are merged.
+ * An account keeps its phrases and its list of teams in records called *notes*. This step copies them into the new
+ * account, with the private tables of apps, and then deletes this device's copy of the former account. Each part can be
+ * repeated, so a second attempt finishes what a crash has interrupted.
  */
 import type { Store } from "@lattice/kernel";
-import { equalBytes, type PubKey, type Reason } from "@lattice/model";
+import { equalBytes, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
-import { isOwnPerson } from "../../members/role-steps.ts";
-import { findActor } from "../../people/actor.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
-import { recoveryKeysFor } from "../../people/add-phrase.ts";
 import { isAddedByRemovedDevice, type Notes } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
-import { listTeam } from "../teams/team-listing.ts";
-import { hasWords, sealFormerPhrase, seniorPhrase, withFormerPhrases } from "./former-phrases.ts";
+import { hasWords, sealFormerPhrase, withFormerPhrases } from "./former-phrases.ts";
 import { linkFormerAccount } from "./link-former-account.ts";
-import { circlesNotMoved, lostCircles } from "./lost-circles.ts";
-import { mayMerge, mergePersons, twoMembers } from "./merge-persons.ts";
 import { moveWarnings } from "./move-warnings.ts";
 import type { MoveOrRenewal } from "./move-request.ts";
 import { copyPrivateTables, hasOnlyTables } from "./private-tables.ts";
-import { teamSteps, type TeamFacts } from "./team-steps.ts";
+import { transferTeam } from "./transfer-team.ts";
 
 /** Returns warnings. */
 export async function transferAccount(
@@ -38,12 +31,15 @@ export async function transferAccount(
   await Promise.all(own.otherRoots().map((root) => own.ports.custody.catchUp(root, signal)));
   // The phrases go before the teams, because `transferTeam` finds the old phrase in the new account's notes.
   await transferPhrases(own, formerNotes, oldPhrase);
+  // The new account remembers where the former one is kept, so that deleting it can delete that one too.
   await linkFormerAccount(own, former, signal);
 
   const warnings: Reason[] = [];
   for (const listed of formerNotes.teams.values()) {
+    // The user has left this team, or it was destroyed.
+    if (listed.isGone) continue;
     // A team that only a removed device has added may be a thief's.
-    if (listed.isGone || isAddedByRemovedDevice(listed)) continue;
+    if (isAddedByRemovedDevice(listed)) continue;
     const root = own.storeOf(listed.genesisHash);
     // A team of which this device has no copy, or is not a member, stays in the former account.
     if (root === undefined || !own.isActive(root)) continue;
@@ -54,6 +50,7 @@ export async function transferAccount(
   // These warnings read the former account, so they come before its deletion.
   warnings.push(...moveWarnings(own, former));
 
+  // Only tables are copied. Any other data would be lost with the former account, which then stays.
   if (hasOnlyTables(own, former)) await own.removeCopy(former);
   else
     warnings.push(
@@ -75,50 +72,6 @@ async function transferPhrases(own: OwnAccount, formerNotes: Notes, oldPhrase?: 
   // noted already are skipped.
   const phraseKeys = [formerNotes.phraseKey, ...formerNotes.formerPhrases.map((each) => each.phraseKey)];
   for (const phraseKey of phraseKeys) if (phraseKey) await noteFormerPhrase(own, phraseKey);
-}
-
-/** Gives this device's person in a team the new phrase, and lists the team in the new account. Returns warnings. */
-async function transferTeam(own: OwnAccount, root: Store, request: MoveOrRenewal): Promise<Reason[]> {
-  const { people, clock } = own.ports;
-  const { phrase, force = false } = request;
-  const target = phrase !== undefined ? findActor(root, phrase, clock) : undefined;
-  // These are the new phrase's keys in this team. Without its words, they are looked up only in this device's person,
-  // by the public key in `newcomer.phraseKey`.
-  const keys = phrase === undefined ? recoveryKeysFor(root, people.phraseKey!) : target && [target.key];
-  const phraseHolder = holderOf(root, keys);
-  const isInTwice = target !== undefined && phraseHolder === "target";
-  // A merge takes this device out of the source's *circles*, the groups whose data only their people can read. Without
-  // `force`, `prepareMove` has refused that already, unless the circle has only arrived since.
-  const losses = isInTwice ? await lostCircles(root, target.key) : undefined;
-  // `seniorPhrase` picks the source's oldest phrase from the account's notes. If they have none, it returns the new
-  // phrase. `source` is then the target's key again, which `mayMerge` refuses.
-  const source = isInTwice ? findActor(root, seniorPhrase(own.notes, root, phrase!), clock) : undefined;
-  const merge = source && target && { source, target };
-  const steps = teamSteps({
-    phraseHolder,
-    hasWords: phrase !== undefined,
-    mayMerge: merge !== undefined && mayMerge(root, merge),
-    losesCircles: losses !== undefined,
-    force,
-  });
-
-  const warnings: Reason[] = [];
-  for (const step of steps) {
-    // `addPhraseTo` adds the new phrase to this device's person. A team that refuses is listed anyway, and the status
-    // warns.
-    if (step === "add-phrase") await people.addPhraseTo(root);
-    if (step === "merge") warnings.push(...(await mergePersons(root, merge!, own.ports)));
-    if (step === "warn-of-circles") warnings.push(circlesNotMoved(root, losses!));
-    if (step === "warn-of-two-persons") warnings.push(twoMembers(root, root.author));
-    // This node admits the new account's other devices to the team in the background.
-    if (step === "list") await listTeam(own, root, own.devices);
-  }
-  return warnings;
-}
-
-function holderOf(root: Store, keys: readonly PubKey[] = []): TeamFacts["phraseHolder"] {
-  if (keys.length === 0) return "nobody";
-  return keys.some((key) => isOwnPerson(root, key)) ? "source" : "target";
 }
 
 /**

@@ -25,7 +25,7 @@ import type { OwnAccount } from "../own-account.ts";
 export async function listTeam(own: OwnAccount, root: Store, devices: readonly PubKey[]): Promise<void> {
   const { people } = own.ports;
   // `addPhraseTo` gives the phrase a *recovery key* in the team, through which it can admit a new device.
-  // `newcomer.phraseKey` is the public key of the phrase that this node uses. A renewal has no `devices`, and adds no
+  // `people.phraseKey` is the public key of the phrase that this node uses. A renewal has no `devices`, and adds no
   // phrase. If the team refuses the phrase, it is listed anyway, and the account's status warns of that.
   if (devices.length > 0 && shouldAddPhrase(root, people.phraseKey)) await people.addPhraseTo(root);
   const listing = {
