@@ -115,6 +115,16 @@ export const SCORE_TUTORIAL: readonly Use[] = [
     input: "store upgrade\nsubmit add=1\nread\n",
     expected: /^51$/m,
   },
+  {
+    files: () => ({ "member/package.json": "{}" }),
+    command: [
+      "sh",
+      "-c",
+      "cd member && npm pack ../score && npm install ./score-1.0.0.tgz && ../score/node_modules/.bin/lattice --embedded --data ben --types score",
+    ],
+    input: "store create score --root --type example:score\nsubmit add=7\nread\n",
+    expected: /^7$/m,
+  },
 ];
 
 export const TUTORIAL: Use = {

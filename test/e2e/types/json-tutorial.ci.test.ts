@@ -16,7 +16,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Runs the commands of a session except the last, and returns the words of that one with the line that follows it. */
 async function runUntilLast(node: Daemon, lines: readonly string[], invite = "") {
-  const commands = lines.slice(0, -1).map((line) => line.replace("lattice2…", invite).split(" ").slice(1));
+  const commands = lines.slice(0, -1).map((line) => line.replace("lattice1…", invite).split(" ").slice(1));
   for (const words of commands.slice(0, -1)) await node.answer(...words);
   return { words: commands.at(-1)!, shown: lines.at(-1)! };
 }
@@ -39,7 +39,9 @@ it("two nodes load the bundle, and then its second version", async () => {
   };
   await startBoth();
   const inviting = await runUntilLast(ann, sessions[0]!);
-  const reading = await runUntilLast(ben, sessions[1]!, await ann.answer(...inviting.words));
+  const invite = await ann.answer(...inviting.words);
+  expect(invite.replace(/(?<=^lattice\d).*/, "…")).toBe(inviting.shown);
+  const reading = await runUntilLast(ben, sessions[1]!, invite);
   expect(await ben.answer(...reading.words)).toBe(reading.shown);
 
   for (const node of [ann, ben]) await node.stop();
