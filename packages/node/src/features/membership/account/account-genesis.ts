@@ -1,8 +1,7 @@
 /**
  * Derives the genesis of an account's root store from the recovery phrase (accounts.md). Pure.
  *
- * An *account* is an encrypted store that lists one person's teams and devices. A *genesis* is the first write of a
- * store, and its hash identifies that store.
+ * A *genesis* is the first write of a store, and its hash identifies that store.
  *
  * An ordinary genesis has a random nonce and the present time. Here the phrase fixes the signer and the nonce, and the
  * time is a constant. So a recovery needs no link to know which store to ask for, and two devices that create the
@@ -29,6 +28,7 @@ const NONCE_BYTES_MIN = 16;
 
 /** Every node has this store type. The store holds no values, because the account's records are system ops. */
 export const ACCOUNT_TYPE = "core:kvstore";
+export const ACCOUNT_STORE_NAME = "my-account";
 
 /** The seed of the account's recovery key, which signs the genesis. */
 export function accountSeed(phrase: string): Uint8Array {
@@ -69,9 +69,7 @@ export function isGenesisOfPhrase(genesis: Intention, phraseKey: Uint8Array): bo
   return nonce.length >= NONCE_BYTES_MIN && equalBytes(nonce, nonceOf(phraseKey, nonce.length));
 }
 
-/**
- * Like `isGenesisOfPhrase`, for the encoded genesis in an export. Throws `invalid-argument` if the phrase is mistyped.
- */
+/** For the encoded genesis in an export. Throws `invalid-argument` if the phrase is mistyped. */
 export function isAccountOfPhrase(genesisBody: Uint8Array, phrase: string): boolean {
   const { publicKey } = keysOfPhrase(phrase);
   const genesis = decodeIntention(genesisBody);

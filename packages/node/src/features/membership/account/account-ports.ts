@@ -19,9 +19,9 @@ import type { Inventory } from "../../../stores/inventory.ts";
 import type { Pruning } from "../../history/pruning/pruning.ts";
 
 /**
- * The parts of a node that an account uses, called its *ports*. An account is an encrypted root store that lists one
- * person's teams and devices. It joins teams (`JoinPorts`), changes their members (`RoleChangesOptions`), and asks
- * servers to store copies (`AskPorts`). So it also has the ports of those three operations, and passes them on.
+ * The parts of a node that an account uses, called its *ports*. An account joins teams (`JoinPorts`), changes their
+ * members (`RoleChangesOptions`), and asks servers to store copies (`AskPorts`). So it also has the ports of those
+ * three operations, and passes them on.
  */
 export type AccountPorts = JoinPorts &
   RoleChangesOptions &

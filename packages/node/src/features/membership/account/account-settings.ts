@@ -1,7 +1,6 @@
 /**
- * The settings in which a node remembers its *account*: the encrypted store that lists one person's teams and devices.
- * They say which store that is, and hold the recovery phrase until the user has saved it elsewhere. A setting is stored
- * as an empty text if it has no value.
+ * The settings in which a node remembers its account. They say which store that is, and hold the recovery phrase until
+ * the user has saved it elsewhere. A setting is stored as an empty text if it has no value.
  */
 import type { Inventory } from "../../../stores/inventory.ts";
 

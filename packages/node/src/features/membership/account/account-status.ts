@@ -3,8 +3,8 @@
  * keeper would bring all of it back after the loss of every device. `recoveryGaps` judges that, and commands and apps
  * show this status (accounts.md).
  *
- * A *keeper* is a server that stores encrypted copies. A *gap* is something that a recovery would not bring back. A
- * team is *stranded* if this device is out of it, and has writes or files of it that no member has confirmed.
+ * A *gap* is something that a recovery would not bring back. A team is *stranded* if this device is out of it, and has
+ * writes or files of it that no member has confirmed.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -12,9 +12,9 @@ import { equalBytes, hlcToMs, idTimestamp, type Hash, type PubKey, type Reason }
 import { Role } from "@lattice/systemstore";
 import { teamName } from "../../../stores/store-name.ts";
 import { passkeyBoxes } from "../passkeys/stored-boxes.ts";
-import type { ListedTeam } from "./account-notes.ts";
 import type { AccountParts } from "./account-parts.ts";
 import type { OwnAccount } from "./own-account.ts";
+import type { ListedTeam } from "./own/notes.ts";
 import { recoveryGaps, type Gap } from "./recovery-gaps.ts";
 import { devicesWithAll, membersWithAll } from "./sources/holders.ts";
 import { writtenAddress } from "./sources/written-address.ts";
@@ -98,34 +98,25 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   ]);
   const strandedGaps = gaps.filter(({ kind }) => kind === "stranded");
   const stranded = strandedGaps.flatMap(({ team }) => own.storeOf(team!) ?? []);
-  const isStranded = ({ genesisHash }: TeamFacts): boolean =>
-    stranded.some((root) => equalBytes(root.genesisHash, genesisHash));
-  const teams = listedTeams.map((team): AccountTeam => ({
+  const complete = (team: TeamFacts, isSaved: boolean): AccountTeam => ({
     ...team,
-    isSaved: isTeamSaved(team, gaps),
-    isStranded: isStranded(team),
-  }));
+    isSaved,
+    isStranded: stranded.some((root) => equalBytes(root.genesisHash, team.genesisHash)),
+  });
+  const teams = listedTeams.map((team) => complete(team, isTeamSaved(team, gaps)));
   const endedUnlisted = stranded.filter((root) => !own.hasTeam(root)).map(endedStatus);
-  const unlistedTeams = [...activeUnlisted, ...endedUnlisted].map((team): AccountTeam => ({
-    ...team,
-    isSaved: false,
-    isStranded: isStranded(team),
-  }));
+  const unlistedTeams = [...activeUnlisted, ...endedUnlisted].map((team) => complete(team, false));
   // A saved team has all its files on a keeper, so only unsaved teams are searched for absent files.
   const fileWarnings = await Promise.all(
     unsavedRoots(own, teams).map((root) => absentFileWarnings(own, root)),
   );
-  // These devices have all of the account itself. The list is empty while a team is not listed yet, or after the
-  // account has ended. So no device shows as having everything then.
+  // No device shows as having everything while a team is not listed yet, or after the account has ended.
   const accountCopies = own.root && listsAllTeams && !own.whyEnded ? await devicesWithAll(own, own.root) : [];
 
   // The account may have changed during the waits, so its state is read only now. The teams are still those from before
   // the waits.
   const { root, whyEnded } = own;
   const isPhraseSaved = root !== undefined && own.phrase.unsaved === undefined;
-  // A team that has ended has nothing to lose, unless it is stranded.
-  const atStake = [...teams, ...unlistedTeams].filter((team) => team.state !== "ended" || team.isStranded);
-  const copiesOfEachRoot = [accountCopies, ...atStake.map(({ copies }) => copies)];
   return {
     state: stateOf(own),
     name: own.ports.people.name,
@@ -137,16 +128,28 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
     teams: teams.sort(byName),
     unlistedTeams: unlistedTeams.sort(byName),
     lockedExports: lockedExports(own, stranded),
-    devices: own.devices.map((key) => ({
-      key,
-      name: own.nameOf(key),
-      isSelf: equalBytes(key, own.ports.self),
-      addedMs: root && addedMsOf(root, key),
-      hasEverything: copiesOfEachRoot.every((copies) => copies.some((each) => equalBytes(each, key))),
-    })),
+    devices: deviceStatuses(own, accountCopies, [...teams, ...unlistedTeams]),
     keepers: root ? own.encryption.keepers.listOf(root).present.map(writtenAddress) : [],
     warnings: [...statusWarnings(parts), ...fileWarnings.flat(), ...strandedGaps.map(({ reason }) => reason)],
   };
+}
+
+/** `accountCopies` are the devices that have all of the account's own stores. */
+function deviceStatuses(
+  own: OwnAccount,
+  accountCopies: readonly PubKey[],
+  teams: readonly AccountTeam[],
+): AccountDevice[] {
+  const { root } = own;
+  const hasDataToLose = (team: AccountTeam): boolean => team.state !== "ended" || team.isStranded;
+  const copiesOfEachRoot = [accountCopies, ...teams.filter(hasDataToLose).map(({ copies }) => copies)];
+  return own.devices.map((key) => ({
+    key,
+    name: own.nameOf(key),
+    isSelf: equalBytes(key, own.ports.self),
+    addedMs: root && addedMsOf(root, key),
+    hasEverything: copiesOfEachRoot.every((copies) => copies.some((each) => equalBytes(each, key))),
+  }));
 }
 
 function byName(a: AccountTeam, b: AccountTeam): number {

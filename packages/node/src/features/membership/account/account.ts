@@ -1,47 +1,26 @@
 /**
- * One person's account: an encrypted root store that lists their teams and devices. With it, one recovery phrase brings
- * back all teams, and one link adds a device to all of them. One removal takes a stolen device out of all of them
- * (accounts.md). Service.
+ * The calls that the rest of the node and the API make on a person's account (accounts.md). With an account, one phrase
+ * brings back all teams, one link adds a device to all of them, and one removal takes a stolen device out of all of
+ * them. Service.
  *
- * A *root* is a store without a parent: a team, or the account itself. A *keeper* is a server that stores encrypted
- * copies. An account is *implicit* if the node has created it unasked, and the user has not used it as one yet. A key
- * *outranks* the younger keys of its person: it can remove them.
+ * This class decides little: it creates the parts of the account, and passes each call on to the file that does the
+ * work. `loadRareSteps` loads the files that a web page fetches only on first use.
  *
- * This class is what the rest of the node and the API call. Most operations have a file of their own, and work on these
- * parts:
- *
- *   OwnAccount      which root the account is, its notes and its phrase
- *   AccountKeepers  keeps the account on the keepers of its teams
- *   TeamJoiner      brings the listed teams to this device
- *   AccountTasks    runs the two above, and the account's automatic writes, in the background
- *   NewTeams        creates a team, or joins one with an invite
- *   Move            takes this device into another account
- *   Passkeys        gives passkeys a copy of the phrase
+ * A *root* is the top store of a team or of the account. An account is *implicit* if the node has created it unasked,
+ * and the user has not used it as one yet.
  */
 import type { Store } from "@lattice/kernel";
-import {
-  bytesKey,
-  codeIn,
-  equalBytes,
-  LatticeError,
-  reasonOf,
-  toHex,
-  type Hash,
-  type PubKey,
-  type Reason,
-} from "@lattice/model";
-import { decodeInviteToken } from "@lattice/systemstore";
+import { bytesKey, toHex, type Hash, type PubKey, type Reason } from "@lattice/model";
 import { loadRareSteps } from "#rare-account-steps";
 import type { NodeFeature } from "../../../feature.ts";
 import type { Entry } from "../../../stores/store-catalog.ts";
-import { accountLinkOf, inviteOfAccountLink } from "../joining/account-link.ts";
 import type { JoinChoices, JoinStep } from "../joining/joining.ts";
 import type { MadeInvite } from "../people/invite-types.ts";
-import { accountFindings, teamFindings } from "./account-findings.ts";
+import { accountFindings } from "./account-findings.ts";
 import type { AccountParts } from "./account-parts.ts";
 import type { AccountPorts } from "./account-ports.ts";
 import { accountHexIn } from "./account-settings.ts";
-import { accountStatus, type AccountStatus } from "./account-status.ts";
+import type { AccountStatus } from "./account-status.ts";
 import { AccountKeepers } from "./background/account-keepers.ts";
 import { AccountTasks } from "./background/account-tasks.ts";
 import { ensureAccount } from "./ensure-account.ts";
@@ -57,16 +36,19 @@ import {
 import type { MoveRequest, RenewalRequest } from "./move/move-request.ts";
 import { Move } from "./move/move.ts";
 import { pendingMove } from "./move/pending-move.ts";
+import { type EntryRequest, enterOrMove, provenPhraseOfLink } from "./move/start-move.ts";
 import { OwnAccount } from "./own-account.ts";
+import { discardBothAccounts } from "./own/discard-account.ts";
+import { makeLink } from "./own/make-link.ts";
+import type { SaveRequest } from "./own/open-account.ts";
 import { Passkeys } from "./passkeys.ts";
-import { needsPhrase, wrongPhrase } from "./phrase-errors.ts";
 import type { RecoveryRequest } from "./recovery.ts";
 import { PhraseCover } from "./removal/phrase-cover.ts";
 import type { Removal, RemovalRequest } from "./removal/removal-plan.ts";
-import type { SaveRequest } from "./save-account.ts";
-import { awaitReceipts } from "./sources/holders.ts";
+import { readStatus } from "./sources/read-status.ts";
 import { fetchBriefly, whyTeamIsAwaited } from "./teams/awaited-teams.ts";
 import { NewTeams, type NewAccountRoot, type NewAccountTeam } from "./teams/new-teams.ts";
+import { teamFindings } from "./teams/team-findings.ts";
 import { TeamJoiner, type TeamFailure } from "./teams/team-joiner.ts";
 import { assertNameIsFree } from "./teams/team-names.ts";
 import { setEntering } from "./teams/team-settings.ts";
@@ -118,15 +100,11 @@ export class Account {
     return [accountHexIn(inventory), pendingMove(inventory)?.accountHex].includes(toHex(genesisHash));
   }
 
-  /**
-   * Whether this is the account's root, and that keeper holds it as a *guest*. A guest is held only for the sake of a
-   * team, without a token for the account itself.
-   */
+  /** Whether this is the account's root, and that keeper holds it only for the sake of a team, without a token. */
   isGuest(root: Store, keeper: PubKey): boolean {
     return this.isRoot(root) && !this.#own.notes.ownKeepers.has(bytesKey(keeper));
   }
 
-  /** Undefined if this node has no account. */
   get root(): Store | undefined {
     return this.#own.root;
   }
@@ -151,9 +129,7 @@ export class Account {
     return this.#own.teams();
   }
 
-  /**
-   * Says why a team may still arrive on this device. `wanted` is its name or the start of its id; undefined for any.
-   */
+  /** `wanted` is a team's name or the start of its id, or undefined for any team. */
   whyTeamIsAwaited(wanted: string | undefined): Reason | undefined {
     return whyTeamIsAwaited(this.#parts, wanted);
   }
@@ -164,21 +140,8 @@ export class Account {
   }
 
   /** With `isFresh`, connected keepers and members first get a moment to confirm what they hold. */
-  async status({ isFresh = false } = {}): Promise<AccountStatus> {
-    const own = this.#own;
-    const roots = isFresh && own.root ? [own.root, ...own.teams()] : [];
-    // A *circle* is a part of a team with keys of its own. The team is not saved while this device owes such a key.
-    await Promise.all(roots.map((root) => own.encryption.offerCircleKeys(root)));
-    // The results are not needed. Asking connects to each keeper and refreshes its receipts, which the status then
-    // reads.
-    await Promise.all(roots.map((root) => own.encryption.keepers.status(root)));
-    if (roots.length > 0) {
-      // `settle` may write to the account, so its keepers confirm once more.
-      await this.settle();
-      if (own.root) await own.ports.custody.refresh(own.root);
-    }
-    if (isFresh) await awaitReceipts(own);
-    return await accountStatus(this.#parts);
+  status({ isFresh = false } = {}): Promise<AccountStatus> {
+    return readStatus(this.#tasks, { isFresh });
   }
 
   /** Returns the account's child with the person's private data of this type, and creates it if necessary. */
@@ -196,10 +159,7 @@ export class Account {
     return newerRecoveryKeys(this.#own.notes, root);
   }
 
-  /**
-   * Returns the oldest usable phrase in a root, which outranks the others. That is `phrase`, or the phrase of an
-   * earlier account. The account keeps earlier phrases encrypted, and `phrase` opens them.
-   */
+  /** Returns `phrase`, or an earlier account's phrase that it decrypts: whichever is oldest in the root. */
   seniorPhrase(root: Store, phrase: string): string {
     return seniorPhrase(this.#own.notes, root, phrase);
   }
@@ -237,10 +197,7 @@ export class Account {
     return this.#newTeams.createRoot(root);
   }
 
-  /**
-   * Throws `already-exists` if a team of the account has this name. It is for teams that other code creates, because
-   * the account checks those that it creates itself.
-   */
+  /** Throws `already-exists` if a team of the account has this name. `createTeam` checks that by itself. */
   assertNameIsFree(name: string): void {
     assertNameIsFree(this.#own, name, { roots: this.teams() });
   }
@@ -250,10 +207,7 @@ export class Account {
     return this.#newTeams.join(invite, choices);
   }
 
-  /**
-   * Lists a team again that the person had left. A readmission alone does not list it, because the person may not want
-   * the team back.
-   */
+  /** Lists a team again that the person had left. A readmission alone does not, because they may not want it back. */
   async relist(root: Store): Promise<void> {
     if (this.#own.listed(root)?.isGone !== true) return;
     // The background task lists each team that is marked as *entering*.
@@ -261,10 +215,7 @@ export class Account {
     await this.settle(root);
   }
 
-  /**
-   * Does the background work now, except fetching teams, and sends the account and these teams to their keepers,
-   * because the process may end next.
-   */
+  /** Does the background work now, and sends the account and these teams to their keepers, as before an exit. */
   settle(...teams: (Store | undefined)[]): Promise<void> {
     return this.#tasks.settle(...teams);
   }
@@ -283,22 +234,12 @@ export class Account {
     return this.#move.run(request, enter);
   }
 
-  /**
-   * Runs `enter`, which joins or recovers an account. If only an implicit account is in its way, this device moves out
-   * of that one, and takes its teams along.
-   */
-  async giveWay<Result>(
-    { link, ...request }: { link?: string; phrase?: string; signal: AbortSignal },
+  /** Runs `enter`, which joins or recovers an account. An implicit account makes way, and its teams come along. */
+  giveWay<Result>(
+    request: EntryRequest,
     enter: () => Promise<Result>,
   ): Promise<{ result: Result; warnings: Reason[] }> {
-    try {
-      return { result: await enter(), warnings: [] };
-    } catch (error) {
-      if (codeIn(reasonOf(error))?.code !== "account-exists" || !this.#own.isImplicit) throw error;
-      const linked =
-        link === undefined ? {} : { linked: decodeInviteToken(inviteOfAccountLink(link)).genesisHash };
-      return await this.#move.run({ ...request, ...linked }, enter);
-    }
+    return enterOrMove({ own: this.#own, move: this.#move }, request, enter);
   }
 
   /** Replaces an implicit account with the account of the user's own phrase. Any other account stays. */
@@ -308,54 +249,25 @@ export class Account {
     await adoptPhrase(this.#tasks, this.#move, { phrase, mayMissAccount: force });
   }
 
-  /**
-   * Replaces the phrase: moves to a new account, whose phrase stays on this device until it is confirmed, and ends the
-   * old phrase. Returns warnings.
-   */
+  /** Replaces the phrase. The new one stays on this device until it is confirmed. Returns warnings. */
   async renew(request: RenewalRequest): Promise<Reason[]> {
     const { renewPhrase } = await loadRareSteps();
     return await renewPhrase(this.#tasks, this.#move, request);
   }
 
-  /**
-   * Returns the phrase. Throws unless the link leads to that phrase's account. Otherwise a move through a stranger's
-   * link would give the stranger all teams.
-   */
+  /** Returns the phrase. Throws unless the link leads to that phrase's account. */
   phraseOfLink(link: string, phrase: string | undefined): string {
-    const { genesisHash } = decodeInviteToken(inviteOfAccountLink(link));
-    if (phrase === undefined)
-      throw needsPhrase("the phrase of the link's account must show that it is yours");
-    if (equalBytes(this.#own.genesisOf(phrase).hash, genesisHash)) return phrase;
-    throw wrongPhrase(
-      "this is not the phrase of the account that has made the link: give that of the other device",
-    );
+    return provenPhraseOfLink(this.#own, link, phrase);
   }
 
-  /**
-   * Makes a link with which another device joins the account. `make` writes the invite that the link carries; a caller
-   * can replace it to add a check.
-   *
-   * Throws while the phrase is still on this device, because a thief of the device would get the phrase too, which
-   * outranks all other devices. Also throws if the phrase is lost, or only in a passkey without a backup. The new
-   * device takes a link as a sign that the user has the phrase.
-   */
-  async link(
-    make = (root: Store): Promise<MadeInvite> => this.#own.ports.people.addDevice(root),
+  /** Makes a link with which another device joins the account. A caller can replace `makeInvite` to add a check. */
+  link(
+    makeInvite = (root: Store): Promise<MadeInvite> => this.#own.ports.people.addDevice(root),
   ): Promise<MadeInvite> {
-    const root = await this.ensure();
-    const { whyUnsaved } = this.#own.phrase;
-    if (whyUnsaved !== undefined) throw new LatticeError("failed-precondition", whyUnsaved);
-    await this.settle();
-    // After `settle`, the account has listed its teams and reached its keepers, so the invite can name those keepers as
-    // contacts.
-    const made = await make(root);
-    return { ...made, token: accountLinkOf(made.token) };
+    return makeLink(this.#tasks, makeInvite);
   }
 
-  /**
-   * Waits until a device has used this node's link, and returns its name. `isDone` says whether that device is in all
-   * teams.
-   */
+  /** Waits until a device has used this node's link, and returns its name. `isDone`: it is in all teams. */
   async linked(link: string, signal: AbortSignal): Promise<{ name: string; isDone: boolean }> {
     const { awaitLinked } = await loadRareSteps();
     return await awaitLinked(this.#tasks, link, signal);
@@ -373,7 +285,6 @@ export class Account {
     return await recover(this.#tasks, request);
   }
 
-  /** Removes a device from the account and from all teams. */
   async removeDevice(request: RemovalRequest): Promise<Removal> {
     const { removeDevice } = await loadRareSteps();
     const removal = await removeDevice(this.#parts, request);
@@ -402,10 +313,7 @@ export class Account {
     return warnings;
   }
 
-  /**
-   * A user who goes on `withoutPhrase` has lost the phrase. Callers note that after their work, because a refusal must
-   * change nothing.
-   */
+  /** Going on `withoutPhrase` shows that the phrase is lost. Call this after the work: a refusal changes nothing. */
   async #noteIfPhraseLost({
     phrase,
     withoutPhrase,
@@ -434,14 +342,10 @@ export class Account {
     return deliverEnding(this.#own, root, signal);
   }
 
-  /**
-   * Leaves or destroys all teams, and destroys the account. If it has ended already, this only removes the copies.
-   * Returns warnings.
-   */
+  /** Leaves or destroys all teams, and destroys the account. Returns warnings. */
   async delete(request: LeaveRequest): Promise<Reason[]> {
     const { deleteAccount } = await loadRareSteps();
     try {
-      // All work that changes which account this node has takes turns.
       const warnings = await this.#own.inTurn(() => deleteAccount(this.#parts, request));
       // A device that was moving into the deleted account still has the one that it came from.
       await this.#move.goBack();
@@ -470,17 +374,14 @@ export class Account {
     return this.#own.whileSigningOut(work).finally(() => this.#tasks.noteChange());
   }
 
-  /**
-   * The rest of `signOut`. It never refuses, and the device stays listed wherever its *step down*, the write that gives
-   * up its role, does not arrive.
-   */
+  /** The rest of `signOut`, which gives up this device's roles. It never refuses. */
   stepDown(): Promise<void> {
     return stepDown(this.#own);
   }
 
   /** Removes the account from this device, whatever is lost with it. This is the last step of emptying a device. */
   async discard(): Promise<void> {
-    await this.#own.inTurn(() => this.#own.discardAll());
+    await this.#own.inTurn(() => discardBothAccounts(this.#own));
     this.#tasks.noteChange();
   }
 }

@@ -1,20 +1,20 @@
 /**
- * Gives a device an account when it first needs one. An *account* is an encrypted root store that lists one person's
- * teams and devices, and whose id follows from their recovery phrase. Users never create an account themselves: it
- * comes with the first team that they create or join, or with the first link for another device.
+ * Gives a device an account when it first needs one. Users never create an account themselves: it comes with the first
+ * team that they create or join, or with the first link for another device.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, LatticeError, reason } from "@lattice/model";
 import type { AccountTasks } from "./background/account-tasks.ts";
 import type { OwnAccount } from "./own-account.ts";
+import { createUnlessPresent } from "./own/create-account.ts";
 import { needsExistingPhrase } from "./phrase-errors.ts";
 
 /** Makes sure that the next team of this device gets the account's phrase, and all its present devices. */
 export async function prepareForNewTeam(tasks: AccountTasks, phrase: string | undefined): Promise<void> {
   const { own } = tasks.parts;
   const root = await ensureAccount(tasks, phrase);
-  // `tell` syncs with the *keepers*, the servers that store the account. That shows which devices the account has now.
-  // If it fails, this node goes on with the devices that it knows.
+  // A sync with the keepers shows which devices the account has now. If it fails, this node goes on with the devices
+  // that it knows.
   await own.encryption.keepers.tell(root);
   // This task reads the phrase's public key from the account, and makes this node use it for new teams.
   await tasks.writes.run();
@@ -32,8 +32,8 @@ export async function prepareForNewTeam(tasks: AccountTasks, phrase: string | un
 export async function prepareForNewRoot(tasks: AccountTasks): Promise<boolean> {
   const { own } = tasks.parts;
   const { people } = own.ports;
-  const isPhraseNeeded = wouldDrawPhrase(own) && (people.hasPhrase || rootsWithPhrase(own).length > 0);
-  if (isPhraseNeeded || (own.whyClosed ?? own.whyEnded) !== undefined) return false;
+  const needsUsersPhrase = wouldGeneratePhrase(own) && (people.hasPhrase || rootsWithPhrase(own).length > 0);
+  if (needsUsersPhrase || own.whyClosed !== undefined || own.whyEnded !== undefined) return false;
   await ensureAccount(tasks);
   await tasks.writes.run();
   return people.hasPhrase;
@@ -45,19 +45,16 @@ export function ensureAccount(tasks: AccountTasks, phrase?: string): Promise<Sto
   // Calls take turns, so that two at once do not create two accounts.
   return own.inTurn(async () => {
     // A person who has a phrase for their stores must give that one, or they would end up with two phrases.
-    if (phrase === undefined && wouldDrawPhrase(own) && rootsWithPhrase(own).length > 0)
+    if (phrase === undefined && wouldGeneratePhrase(own) && rootsWithPhrase(own).length > 0)
       throw needsExistingPhrase();
     // Those who watch the account's status are told even of a failure, because a failed attempt may have saved a new
     // phrase.
-    return await own.ensure(phrase).finally(() => tasks.noteChange());
+    return await createUnlessPresent(own, phrase).finally(() => tasks.noteChange());
   });
 }
 
-/**
- * Whether `ensure` would *draw* a phrase: generate a random one. Such a phrase is *unsaved* until the user has typed it
- * back. If an earlier attempt has left an unsaved phrase, `ensure` uses it again.
- */
-function wouldDrawPhrase(own: OwnAccount): boolean {
+/** A phrase that an earlier attempt has generated stays on the device as `unsaved`, and is used again. */
+function wouldGeneratePhrase(own: OwnAccount): boolean {
   return own.root === undefined && own.phrase.unsaved === undefined;
 }
 

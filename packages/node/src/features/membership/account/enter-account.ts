@@ -1,11 +1,13 @@
 /**
  * Makes this device a member of an account that exists elsewhere. Linking a device and a recovery both begin with this
- * step. An *account* is an encrypted store that lists one person's teams and devices.
+ * step.
  */
 import type { Hash } from "@lattice/model";
 import { startJoin, type JoinChoices } from "../joining/joining.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
 import { lastStepOf } from "./last-step.ts";
+import { chooseAccount } from "./own/choose-account.ts";
+import { discardAccount } from "./own/discard-account.ts";
 
 /**
  * Makes the store with this genesis hash the node's account, and joins it. `token` is another device's invite, or a
@@ -18,9 +20,8 @@ export async function enterAccount(
   choices: JoinChoices,
 ): Promise<void> {
   const { own } = tasks.parts;
-  // All steps that change which account this node has take turns.
   await own.inTurn(async () => {
-    await own.choose(genesisHash);
+    await chooseAccount(own, genesisHash);
     try {
       // The join gives this device its name only in the account. Setting it as the node's name brings it into the teams
       // too.
@@ -31,7 +32,7 @@ export async function enterAccount(
       await lastStepOf(startJoin(token, { ...choices, keepsUnusedDevices: true }, own.ports));
     } finally {
       // Only a failed join leaves no entry. If there is a copy, it stays, because its sync continues in the background.
-      if (own.entry === undefined) await own.discard();
+      if (own.entry === undefined) await discardAccount(own);
     }
   });
   // The background task writes this device's *consents*: signatures without which the other devices cannot admit this

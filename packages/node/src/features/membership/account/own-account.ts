@@ -1,28 +1,20 @@
 /**
- * This node's copy of its account. Service.
+ * Answers questions about this node's account: whether it has one, what state that is in, and which devices and teams
+ * it has. All operations of the account build on this class. Service.
  *
- * An account is an encrypted root store whose members are the devices of one person. Its *notes*, which are encrypted
- * records, list that person's teams, and its children hold their private tables. This class knows which root that is
- * and what state it is in, and it creates and discards the copy. All operations of the account build on it.
+ * The account is an encrypted *root*, a store without a parent, as each team is. Its members are the devices of one
+ * person. Its records, the *notes*, list that person's teams, and its children hold their private tables.
  *
- * The account's genesis follows from its recovery phrase, which `OwnPhrase` looks after. The node adds the phrase's
- * public key, the *phrase key*, to each new team, and keeps it in `people.phraseKey`. A phrase that this device has
- * *drawn* at random is *unsaved* until the user has typed it back.
- *
- * A *root* is a store without a parent: a team, or the account. In a *move*, this device takes its teams from one
- * account into another.
+ * A phrase that this device has generated is *unsaved* until the user has typed it back. In a *move*, this device takes
+ * its teams from one account into another, and so has two for a while.
  */
 import type { Store } from "@lattice/kernel";
 import {
   advice,
   bytesKey,
-  coded,
-  codeIn,
-  equalBytes,
   fromHex,
   LatticeError,
   reason,
-  toHex,
   type Hash,
   type PubKey,
   type Reason,
@@ -33,23 +25,18 @@ import type { Entry } from "../../../stores/store-catalog.ts";
 import { Turns } from "../../../turns.ts";
 import type { Encryption } from "../../secrecy/encryption/encryption.ts";
 import { mayWriteUnasked } from "../../secrecy/encryption/key-distributor.ts";
-import { noteEvidence } from "../passkeys/phrase-evidence.ts";
-import { keyActor, mayBeNewer } from "../people/actor.ts";
-import { foundingSteps } from "../people/enrolment.ts";
-import { keysOfPhrase, newRecoveryKey } from "../people/phrase/phrase.ts";
 import { canRecoverWith } from "../people/add-phrase.ts";
-import { ACCOUNT_TYPE, accountGenesis, accountSeed, isPhraseKeyOf } from "./account-genesis.ts";
-import { AccountNotes, type ListedTeam, type Note, type Notes } from "./account-notes.ts";
+import { ACCOUNT_TYPE, accountGenesis } from "./account-genesis.ts";
+import { AccountNotes } from "./account-notes.ts";
 import type { AccountPorts } from "./account-ports.ts";
-import { accountHexIn, setAccountHex, setUnsavedPhrase } from "./account-settings.ts";
+import { accountHexIn } from "./account-settings.ts";
 import { dataChildName, hasNoData } from "./data-store.ts";
-import { pendingMove, setPendingMove } from "./move/pending-move.ts";
+import { pendingMove } from "./move/pending-move.ts";
+import type { Note, Notes, ListedTeam } from "./own/notes.ts";
+import { whyAccountEnded } from "./own/why-ended.ts";
 import { OwnPhrase } from "./phrase/own-phrase.ts";
-import { needsExistingPhrase, OTHER_PHRASE, wrongPhrase } from "./phrase-errors.ts";
-import { returnAdvice } from "./removal/return-advice.ts";
-import { clearEntering, enteringTeams } from "./teams/team-settings.ts";
+import { enteringTeams } from "./teams/team-settings.ts";
 
-const STORE_NAME = "my-account";
 /** An account begins with two keys: the recovery key of its phrase, and its first device. */
 export const FOUNDING_KEY_COUNT = 2;
 const NO_NOTES: Notes = {
@@ -61,12 +48,11 @@ const NO_NOTES: Notes = {
 };
 
 export class OwnAccount {
-  /** The notes of each root, with their cache. A move has two roots, and a root that opens again is a new `Store`. */
+  /** A move has two roots, and a root that opens again is a new `Store`. */
   readonly #notesByRoot = new WeakMap<Store, AccountNotes>();
   readonly #turns = new Turns();
   #requestCount = 0;
-  /** The number of running calls of `whileSigningOut`. */
-  #signOutCount = 0;
+  #runningSignOutCount = 0;
   #whyEndedBeforeSignOut: Reason | undefined;
   readonly ports: AccountPorts;
   readonly encryption: Encryption;
@@ -98,7 +84,6 @@ export class OwnAccount {
     return root && mayWriteUnasked(root) && this.whyEnded === undefined ? root : undefined;
   }
 
-  /** Like `root`, but throws `failed-precondition` if there is none. */
   rootOrThrow(): Store {
     const { root } = this;
     if (root !== undefined) return root;
@@ -130,32 +115,7 @@ export class OwnAccount {
   /** Set if the account was deleted or archived, or has removed this device. */
   get whyEnded(): Reason | undefined {
     const { entry, root, ports } = this;
-    if (root === undefined) return undefined;
-    const otherwise = reason`otherwise ${advice("delete-account", "delete it here too")}, which frees this device for another account`;
-    // A *closure* says why a store is not in use, and who has caused that.
-    const closure = ports.lifecycle.closureOf(entry!);
-    if (closure?.kind === "archived") {
-      const text = reason`the account was archived: ${advice("unarchive", "unarchive it", STORE_NAME)}`;
-      return coded("account-ended", {}, text);
-    }
-    // A deletion ends by removing the copy, so if this device has deleted the account and still has the copy, its
-    // deletion has broken off.
-    if (closure !== undefined && equalBytes(closure.by, root.author)) {
-      const text = reason`this device has not finished deleting the account: ${advice("delete-account", "delete it")} again`;
-      return coded("account-deleted", {}, text);
-    }
-    if (closure !== undefined)
-      return coded(
-        "account-deleted",
-        {},
-        reason`the account was deleted: if a thief has done that, ${advice("remove-from-account", "remove the stolen device")} as of before; ${otherwise}`,
-      );
-    if (!ports.departures.isOutside(root)) return undefined;
-    return coded(
-      "device-removed",
-      {},
-      reason`this device was removed from the account: if that was a mistake or a thief, ${returnAdvice(ports.catalog.open(), ports.self)}; ${otherwise}`,
-    );
+    return root && whyAccountEnded(ports, entry!, root);
   }
 
   /**
@@ -238,7 +198,11 @@ export class OwnAccount {
   }
 
   write(note: Note): Promise<void> {
-    return this.#notesIn(this.rootOrThrow()).write(note);
+    return this.writeTo(this.rootOrThrow(), note);
+  }
+
+  writeTo(root: Store, note: Note): Promise<void> {
+    return this.#notesIn(root).write(note);
   }
 
   #notesIn(root: Store): AccountNotes {
@@ -297,28 +261,28 @@ export class OwnAccount {
     return await this.ports.factory.ensureChild({ parent, name: dataChildName(type), type, windowMs });
   }
 
-  /** The genesis of the account that belongs to a phrase. */
+  /** The first write of the phrase's account, whose hash identifies that store. */
   genesisOf(phrase: string): ReturnType<typeof accountGenesis> {
     return accountGenesis(phrase, this.encryption.typeOf(this.ports.stores.type(ACCOUNT_TYPE)));
   }
 
   /** Whether this device is giving up its account right now, because the user has asked for that. */
   get isBeingRemoved(): boolean {
-    return this.#signOutCount > 0 || this.entry?.isDeleting === true;
+    return this.#runningSignOutCount > 0 || this.entry?.isDeleting === true;
   }
 
   /** Set while a sign-out runs, if the account had ended for this device before it began. */
   get whyEndedBeforeSignOut(): Reason | undefined {
-    return this.#signOutCount > 0 ? this.#whyEndedBeforeSignOut : undefined;
+    return this.#runningSignOutCount > 0 ? this.#whyEndedBeforeSignOut : undefined;
   }
 
   async whileSigningOut(work: () => Promise<void>): Promise<void> {
-    if (this.#signOutCount === 0) this.#whyEndedBeforeSignOut = this.whyEnded;
-    this.#signOutCount += 1;
+    if (this.#runningSignOutCount === 0) this.#whyEndedBeforeSignOut = this.whyEnded;
+    this.#runningSignOutCount += 1;
     try {
       await work();
     } finally {
-      this.#signOutCount -= 1;
+      this.#runningSignOutCount -= 1;
     }
   }
 
@@ -328,141 +292,14 @@ export class OwnAccount {
   }
 
   /**
-   * Counts the calls of `ensure`. A failed creation of a team discards its new account only if no other call has asked
-   * for that account meanwhile.
+   * How many calls have asked for the account to exist. A failed creation of a team discards its new account only if no
+   * other call has asked for that account meanwhile.
    */
   get requestCount(): number {
     return this.#requestCount;
   }
 
-  /** Creates the account unless there is one. Without a phrase, it draws one. The caller must be inside `inTurn`. */
-  async ensure(givenPhrase?: string): Promise<Store> {
-    const { people } = this.ports;
+  countRequest(): void {
     this.#requestCount += 1;
-    // A copy that is not open must not be replaced. The calls below then throw the reason.
-    const exists = this.root !== undefined || this.whyClosed !== undefined;
-    if (exists) {
-      if (givenPhrase !== undefined) this.phrase.assert(givenPhrase);
-      return this.activeRootOrThrow();
-    }
-
-    // An unsaved phrase without a root remains from an attempt that has failed, and is used again.
-    const phrase = givenPhrase ?? this.phrase.unsaved ?? (await people.newPhrase());
-    const { publicKey } = keysOfPhrase(phrase);
-    // A node that already uses a phrase for its stores must use the same one for its account.
-    const { phraseKey = publicKey } = people;
-    if (!equalBytes(phraseKey, publicKey)) {
-      if (givenPhrase === undefined) throw needsExistingPhrase();
-      throw wrongPhrase(mayBeNewer(OTHER_PHRASE, advice("save-account", "save the account with it")));
-    }
-
-    // A user who has typed the phrase has it elsewhere, so the device does not keep it.
-    const unsavedPhrase = givenPhrase === undefined ? phrase : undefined;
-    await this.choose(this.genesisOf(phrase).hash, unsavedPhrase);
-    await people.usePhrase(phraseKey);
-    return await this.#createRoot(phrase);
-  }
-
-  async #createRoot(phrase: string): Promise<Store> {
-    const { factory, features, people, random, clock } = this.ports;
-    const phraseKey = keysOfPhrase(phrase).publicKey;
-    const genesis = this.genesisOf(phrase);
-    // An unfinished join may have left a copy that has never admitted this node.
-    if (this.entry !== undefined) await this.#remove(this.entry);
-
-    // The recovery key signs the genesis, and then admits this device. As the oldest key, it can remove every device.
-    const recovery = newRecoveryKey(phraseKey, random, accountSeed(phrase));
-    // The servers that store the account can read these first ops, so the names follow later, encrypted.
-    const founder = { ...people.profile, name: "", personName: "", phraseKey };
-    const admit = (root: Store): Promise<unknown> =>
-      keyActor(root, recovery.signer, clock).write(foundingSteps(genesis.hash, recovery, founder));
-    // A *draft* is a store that appears whole or not at all. So no crash leaves an account without the note that has
-    // its phrase key.
-    const root = await factory.draft(async (create) => {
-      const wanted = { name: STORE_NAME, type: ACCOUNT_TYPE, parent: undefined, isEncrypted: true };
-      const made = (await create({ ...wanted, founding: { genesis, admit } })).store!;
-      await this.#notesIn(made).write({ oneofKind: "phraseKey", phraseKey });
-      await features.emit("onCreated", made);
-      return made;
-    });
-    // Only now is the root no longer a draft, so that it may sync.
-    await features.emit("onStoresChanged");
-    return root;
-  }
-
-  /**
-   * Makes a root this node's account, even before the node has it. An unused account is discarded for that. Throws
-   * `already-exists` if another one is in use. The caller must be inside `inTurn`.
-   */
-  async choose(genesisHash: Hash, unsavedPhrase?: string): Promise<void> {
-    const { inventory } = this.ports;
-    if (accountHexIn(inventory) === toHex(genesisHash)) return;
-    if (!this.isUnused)
-      throw new LatticeError("already-exists", coded("account-exists", {}, this.#otherAccountText()));
-
-    await this.discard();
-    // The phrase is saved first, because a crash must not leave an account whose phrase nobody has.
-    await setUnsavedPhrase(inventory, unsavedPhrase);
-    await setAccountHex(inventory, toHex(genesisHash));
-  }
-
-  #otherAccountText(): Reason {
-    const move = reason`if both are yours, ${advice("bring-teams", "bring its teams along")}, which gives them to all devices of the account that it enters`;
-    // Deleting an account that has ended only takes it off this device, so that is advised. An archived account is the
-    // exception, because it would be deleted everywhere.
-    const { whyEnded } = this;
-    const isArchived = whyEnded !== undefined && codeIn(whyEnded)?.code === "account-ended";
-    if (whyEnded === undefined || isArchived) return reason`this device has another account: ${move}`;
-    return reason`this device has another account, which has ended here: first ${advice("delete-account", "delete it")}; or, ${move}`;
-  }
-
-  /** Removes the account from this node. It writes to no store, so the teams and this device's membership stay. */
-  async discard(): Promise<void> {
-    const { inventory, people } = this.ports;
-    if (accountHexIn(inventory) === undefined) return;
-    // The node stops using the account's phrase, or a phrase that nobody has any more would seem to protect new stores.
-    // This comes first, because the check reads the copy.
-    if (this.#usesPhraseOfAccount()) await people.usePhrase(undefined);
-    await this.#remove(this.entry);
-    await setAccountHex(inventory, undefined);
-    await setUnsavedPhrase(inventory, undefined);
-    // The teams that this node is still joining were meant for this account, and must not be listed in the next one.
-    await clearEntering(inventory);
-  }
-
-  /** Like `discard`, but also removes the account that this device is moving out of, with the record of that move. */
-  async discardAll(): Promise<void> {
-    await this.#remove(this.formerEntry);
-    if (this.isMoving) await setPendingMove(this.ports.inventory, undefined);
-    await this.discard();
-  }
-
-  /**
-   * Whether the phrase key that this node gives to new stores came with the account. An unsaved phrase shows that even
-   * without a copy, because it is drawn only for an account.
-   */
-  #usesPhraseOfAccount(): boolean {
-    const { phraseKey } = this.ports.people;
-    const store = this.entry?.store;
-    if (phraseKey === undefined) return false;
-    return this.phrase.unsaved !== undefined || (store !== undefined && isPhraseKeyOf(store, phraseKey));
-  }
-
-  /** Deletes this node's copy of any root and its children, even if no other node has all their writes. */
-  removeCopy(root: Store): Promise<void> {
-    return this.#remove(this.ports.catalog.entryOf(root));
-  }
-
-  async #remove(entry: Entry | undefined): Promise<void> {
-    const { catalog, stores, copyGuard, inventory } = this.ports;
-    if (entry === undefined) return;
-    const wasMember = entry.store?.roster.wasAdmitted(entry.store.author) === true;
-    // With `force`, the guard checks nothing. It only withdraws this node's *receipts*, its confirmations of what it
-    // holds, so that members stop counting on this copy, and then calls `letGo`.
-    await copyGuard.release(entry, { force: true, letGo: () => stores.remove(catalog.subtree(entry)) });
-    // The *evidence* says how the user has the phrase: as words, or in a passkey. It is deleted with a member's copy,
-    // because a later sign-in notes it again. After a failed sign-in it stays, because the retry may not read the
-    // passkey again.
-    if (wasMember) await noteEvidence(inventory, entry.row.genesisHash, undefined);
   }
 }

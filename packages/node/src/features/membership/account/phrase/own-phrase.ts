@@ -1,8 +1,8 @@
 /**
  * The recovery phrase of this node's account: whether given words are that phrase, and whether the user has it.
  *
- * A phrase that this device has *drawn* at random is *unsaved*: it stays in the settings until the user has typed it
- * back. After that, the device has only the phrase's public key, and its *evidence* of how the user has the words.
+ * A phrase that this device has generated is *unsaved*: it stays in the settings until the user has typed it back.
+ * After that, the device has only the phrase's public key, and its *evidence* of how the user has the words.
  *
  * A passkey can hold the phrase too. It is *synced* if a password manager backs it up, and otherwise *bound* to one
  * device, and lost with it.
@@ -21,8 +21,8 @@ import { FOLLOW_PHRASE } from "../../members/newer-phrase.ts";
 import { mayBeNewer } from "../../people/actor.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { isPhraseKeyOf } from "../account-genesis.ts";
-import type { Notes } from "../account-notes.ts";
 import { setUnsavedPhrase, unsavedPhraseIn } from "../account-settings.ts";
+import type { Notes } from "../own/notes.ts";
 import {
   OTHER_PHRASE,
   PHRASE_IN_BOUND_PASSKEY,
@@ -51,7 +51,7 @@ export class OwnPhrase {
     this.#inventory = inventory;
   }
 
-  /** The phrase that this device has drawn. Undefined once the user has typed it back. */
+  /** The phrase that this device has generated. Undefined once the user has typed it back. */
   get unsaved(): string | undefined {
     return unsavedPhraseIn(this.#inventory);
   }

@@ -4,10 +4,12 @@
  */
 export { removeDevice } from "../device-removal.ts";
 export { deleteAccount } from "../leaving/delete-account.ts";
-export { destroyTeam, leaveTeam } from "../leaving/leave-team.ts";
+export { destroyTeam } from "../leaving/destroy-team.ts";
+export { leaveTeam } from "../leaving/leave-team.ts";
 export { awaitLinked, joinByLink } from "../linking.ts";
 export { prepareMove } from "../move/prepare-move.ts";
 export { renewPhrase } from "../move/renew-phrase.ts";
 export { transferAccount } from "../move/transfer-account.ts";
+export { adoptPhrase } from "../own/open-account.ts";
 export { recover } from "../recovery.ts";
-export { adoptPhrase, saveAccount } from "../save-account.ts";
+export { saveAccount } from "../save-account.ts";
