@@ -53,18 +53,18 @@ export function devicesAddedBy(
   const descendants = new Map([[bytesKey(device), device]]);
   // An invite or a recovery key is between the device that has made it and the one that has used it. So the search
   // follows those keys, but leaves them out of the result.
-  const otherKeyIds = new Set<string>();
+  const nonDeviceIds = new Set<string>();
   // The ops come in the order of time, and a key is admitted before it admits others. So one pass finds all
   // generations.
   for (const { author, op: systemOp } of system.ops()) {
     if (systemOp.op.oneofKind !== "admit") continue;
     const { member, consent } = systemOp.op.admit;
     const id = bytesKey(member);
-    if (consent?.kind === KeyKind.INVITE || consent?.kind === KeyKind.RECOVERY) otherKeyIds.add(id);
+    if (consent?.kind === KeyKind.INVITE || consent?.kind === KeyKind.RECOVERY) nonDeviceIds.add(id);
     // `member` is a view of a stored row, so the result gets a copy.
     if (descendants.has(bytesKey(author)) && !keptIds.has(id)) descendants.set(id, member.slice() as PubKey);
   }
 
   descendants.delete(bytesKey(device));
-  return [...descendants.values()].filter((key) => !otherKeyIds.has(bytesKey(key)));
+  return [...descendants.values()].filter((key) => !nonDeviceIds.has(bytesKey(key)));
 }

@@ -6,6 +6,7 @@
 import type { Store } from "@lattice/kernel";
 import type { PubKey, Reason } from "@lattice/model";
 import type { RoleOutcome, RoleRequest } from "../../members/role-steps.ts";
+import type { AccountParts } from "../account-parts.ts";
 import type { TeamFailure } from "../teams/team-joiner.ts";
 
 /**
@@ -34,9 +35,7 @@ export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evi
   readonly force?: boolean | undefined;
   /** Only reports what the removal would do. */
   readonly isDryRun?: boolean | undefined;
-  /**
-   * Makes a dry run stricter: each team fetches what only the device holds, and fails if it would refuse the removal.
-   */
+  /** A stricter dry run: each team fetches what only the device holds, and fails if it would refuse. */
   readonly isRehearsal?: boolean | undefined;
   readonly signal: AbortSignal;
 }
@@ -53,6 +52,20 @@ export interface RemovalPlan extends RemovalRequest {
   /** Returns the name that a device had before the removal. The cut may undo the op that has named it. */
   readonly nameOf: (device: PubKey) => string;
   readonly warnings: readonly Reason[];
+}
+
+/** The state of a removal just before the teams change. */
+export interface PreparedTeams {
+  readonly plan: RemovalPlan;
+  /** The teams that this node could not enter. */
+  readonly failures: TeamFailure[];
+}
+
+/** What all steps of a removal work with. */
+export interface RemovalParts extends AccountParts {
+  readonly account: Store;
+  /** Previews a whole removal. */
+  readonly dryRun: (request: RemovalRequest) => Promise<Removal>;
 }
 
 /** The result. A team has one entry in `teams` for each device that needed a revocation of its own there. */

@@ -13,9 +13,7 @@ import { devicesAddedBy, earliestCutMs, hasBelongedToOwnPerson, type AccountView
 import type { RemovalRequest } from "./removal-plan.ts";
 import { wasRemoved } from "./unwanted-keys.ts";
 
-/**
- * Its `sinceMs` is the time of the cut in one root. It is later than the user's if that would undo the root's creation.
- */
+/** Its `sinceMs` is later than the user's time if a cut from that time would undo the root's creation. */
 type Request = Omit<RemovalRequest, "signal">;
 
 /**
@@ -59,18 +57,18 @@ export function stepsInAccount(
   // A device without a grant that counts is out already, as when its admission was cut.
   const isOut = grantsOf(account.system, device).length === 0 || wasRemoved(account, device);
   // A device that is out is revoked again only if this request cuts from an earlier time.
-  const isDue = request.isInAccount && !(isOut && isCutSince(account.system, request));
+  const mustRevoke = request.isInAccount && !(isOut && isCutAlready(account.system, request));
 
   // Only a repeated removal is checked: it cannot keep a device that the first one has taken along.
-  const added = isDue ? [] : devicesAddedBy(account, device, []);
+  const added = mustRevoke ? [] : devicesAddedBy(account, device, []);
   const gone = keep.find((key) => includesBytes(added, key) && wasRemoved(account, key));
   if (gone !== undefined) return { kind: "too-late-to-keep", device: gone };
 
   const steps: AccountStep[] = [];
   if (!isDryRun && !force) steps.push("ask-teams");
   // A device that is removed as of a past time may be stolen, so it delivers nothing.
-  if (isDue && !isDryRun && sinceMs === undefined) steps.push("open-private-rows");
-  if (isDue) steps.push("revoke");
+  if (mustRevoke && !isDryRun && sinceMs === undefined) steps.push("open-private-rows");
+  if (mustRevoke) steps.push("revoke");
   return { kind: "steps", steps };
 }
 
@@ -86,11 +84,11 @@ export function isDueInTeam(team: RootView, request: Request & { isVouchedFor: b
   const isOwn = isVouchedFor || hasBelongedToOwnPerson(team, device);
   if (!isOwn || grantsOf(team.system, device).length === 0) return false;
   // A device that has only signed out still needs its removal, which cuts its later writes.
-  return !wasRemoved(team, device) || !isCutSince(team.system, request);
+  return !wasRemoved(team, device) || !isCutAlready(team.system, request);
 }
 
 /** Whether an earlier removal already cuts all that the request asks for. */
-function isCutSince(system: SystemState, { device, sinceMs }: Request): boolean {
+function isCutAlready(system: SystemState, { device, sinceMs }: Request): boolean {
   return sinceMs === undefined || (earliestCutMs(system, device) ?? Infinity) <= sinceMs;
 }
 

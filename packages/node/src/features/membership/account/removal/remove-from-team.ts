@@ -24,11 +24,10 @@ export async function removeFromTeam(
 ): Promise<TeamRemoval[]> {
   assert(plan.devices[0] === plan.device, "a device is removed before those that it has added");
   if (!mayActIn(own, root)) return [];
-  // `tell` syncs with the team's *keepers*, the servers that store it, and says whether it has reached all of them.
-  const isSynced = await own.encryption.keepers.tell(root);
-  if (!isSynced) assertKnowsDevice(own, root, plan.device);
+  const hasReachedAllKeepers = await own.encryption.keepers.tell(root);
+  if (!hasReachedAllKeepers) assertKnowsDevice(own, root, plan.device);
 
-  // The recovery phrase loses its key in the team if the device has added that key. `addPhraseTo` then adds a fresh
+  // The recovery phrase loses its key in the team if the device has added that key. `cover.restore` then adds a fresh
   // one.
   const cover = new PhraseCover(own, root);
   const removals: TeamRemoval[] = [];

@@ -8,7 +8,7 @@ import type { Store } from "@lattice/kernel";
 import { bytesKey, coded, reason, type PubKey, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { includesBytes } from "../../members/key-checks.ts";
-import { devicesInFormerAccounts } from "../leaving/former-accounts.ts";
+import { devicesInFormerAccounts } from "../leaving/former-links.ts";
 import { MOVE_EACH_DEVICE } from "../move/move-warnings.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { wasRemoved } from "./unwanted-keys.ts";
