@@ -16,10 +16,11 @@ import { advice, coded, reason, reasonOf, withOutcome, type Reason } from "@latt
 import { teamName } from "../../../../stores/store-name.ts";
 import type { AccountParts } from "../account-parts.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { discardAccount, removeCopy } from "../own/discard-account.ts";
 import { enteringTeams, setAbsence } from "../teams/team-settings.ts";
 import { deletionError } from "./deletion-error.ts";
 import {
-  assertTeamsPassedOn,
+  assertNoStrandedData,
   planDeletion,
   strandedUnlessForced,
   type DeletionPlan,
@@ -27,8 +28,10 @@ import {
 import { judgeAccount, type AccountFacts } from "./deletion-rules.ts";
 import { deliverEnding, isDestroyedHere } from "./deliver-ending.ts";
 import { formerAccountCopies } from "./former-accounts.ts";
-import { notSynced, type LeaveRequest } from "./leave-request.ts";
-import { leaveAsPerson, noteTeamGone, remainingKeyWarnings } from "./leave-team.ts";
+import { leaveAsPerson, remainingKeyWarnings } from "./leave-as-person.ts";
+import { notSynced } from "./leave-problems.ts";
+import type { LeaveRequest } from "./leave-request.ts";
+import { noteTeamGone } from "./leave-team.ts";
 import { hasUnsentRows } from "./unsent-data.ts";
 
 const DEVICE_REMOVED =
@@ -118,15 +121,15 @@ async function deleteCopies(own: OwnAccount, request: LeaveRequest): Promise<Rea
     warnings.push(teams.includes(root) ? personStays(root) : ACCOUNT_STAYS);
   }
   // The syncs above may have shown that a team has removed this device before it got the device's last writes.
-  await assertTeamsPassedOn(own, request);
+  await assertNoStrandedData(own, request);
 
-  for (const root of ended) await own.removeCopy(root);
+  for (const root of ended) await removeCopy(own, root);
   // This also drops the invites with which the device has asked to come back.
   for (const team of [...listed, ...enteringTeams(inventory)]) await setAbsence(inventory, team, undefined);
   // The phrase goes before the account's copy. If a crash left only the phrase, the next account would be created from
   // it, and so would be the deleted one again.
   await own.phrase.deleteUnsaved();
-  await own.discard();
+  await discardAccount(own);
   return warnings;
 }
 

@@ -17,8 +17,10 @@ import type { OwnAccount } from "../own-account.ts";
 import { deletionError } from "./deletion-error.ts";
 import { fateOf, judgeNewerPhrases, judgeStranded, judgeSync, type Fate } from "./deletion-rules.ts";
 import { enterFormerAccounts } from "./former-accounts.ts";
-import { notSynced, phraseFor, type LeaveRequest } from "./leave-request.ts";
-import { askKeepers, assertMayLeave, enterToLeave } from "./leave-team.ts";
+import { assertMayLeave } from "./leave-as-person.ts";
+import { notSynced } from "./leave-problems.ts";
+import { phraseFor, type LeaveRequest } from "./leave-request.ts";
+import { askKeepers, enterToLeave } from "./leave-team.ts";
 import { strandedInTeams } from "./unsent-data.ts";
 
 const NEWER_NOT_DELETED = coded(
@@ -49,20 +51,15 @@ export async function planDeletion(parts: AccountParts, request: LeaveRequest): 
   own.rootOrThrow().gate.assert("system-write");
 
   const listed = [...own.notes.teams.values()];
-  // A team's *keepers*, the servers that store it, may know that it has removed this device.
+  // A team's keepers may know that it has removed this device.
   await Promise.all(listed.map(({ genesisHash }) => askKeepers(own, genesisHash)));
-  const ofAbsentTeams = await Promise.all(
+  const absentTeamWarnings = await Promise.all(
     listed.map((team) => enterToLeave(parts, team, { ...request, phrase })),
   );
   const teams = await syncedTeams(own, request);
-  await assertTeamsPassedOn(own, request);
-  const ofNewerAccount = checkNewerAccount(own, teams, request);
-  const teamsTo = (fate: Fate): Store[] =>
-    teams.filter(
-      (root) =>
-        fateOf({ hasOtherPeople: hasOtherPeople(root), isOwner: root.roster.can(root.author, "own") }) ===
-        fate,
-    );
+  await assertNoStrandedData(own, request);
+  const newerAccountWarnings = checkNewerAccount(own, teams, request);
+  const teamsTo = (fate: Fate): Store[] => teams.filter((root) => fateOfTeam(root) === fate);
   const shared = teamsTo("leave");
   for (const root of shared) await assertMayLeave(own, root, request);
   const owned = teamsTo("destroy");
@@ -72,12 +69,16 @@ export async function planDeletion(parts: AccountParts, request: LeaveRequest): 
   return {
     toLeave: shared.map(({ genesisHash }) => genesisHash),
     toDestroy: [...owned, ...former.roots].map(({ genesisHash }) => genesisHash),
-    warnings: [...ofAbsentTeams.flat(), ...ofNewerAccount, ...former.warnings],
+    warnings: [...absentTeamWarnings.flat(), ...newerAccountWarnings, ...former.warnings],
   };
 }
 
+function fateOfTeam(root: Store): Fate {
+  return fateOf({ hasOtherPeople: hasOtherPeople(root), isOwner: root.roster.can(root.author, "own") });
+}
+
 /** Throws if a team that this device is out of has data that may exist only here. */
-export async function assertTeamsPassedOn(own: OwnAccount, request: LeaveRequest): Promise<void> {
+export async function assertNoStrandedData(own: OwnAccount, request: LeaveRequest): Promise<void> {
   const refusal = judgeStranded(await strandedUnlessForced(own, request), request);
   if (refusal !== undefined) throw deletionError(refusal);
 }
@@ -129,11 +130,10 @@ async function syncBeforeEnding(own: OwnAccount, root: Store, request: LeaveRequ
     hasOtherPeople: hasOtherPeople(current),
   };
   let verdict = judgeSync(sync, request);
-  if (verdict === "ask-all-keepers")
-    verdict = judgeSync(
-      { ...sync, hasReachedAllKeepers: await own.encryption.keepers.tell(current) },
-      request,
-    );
+  if (verdict === "ask-all-keepers") {
+    const hasReachedAllKeepers = await own.encryption.keepers.tell(current);
+    verdict = judgeSync({ ...sync, hasReachedAllKeepers }, request);
+  }
   if (verdict === "refuse") throw notSynced(own, current);
   return verdict === "current";
 }

@@ -4,8 +4,7 @@
  * A deletion syncs between its checks, so each check has a function of its own. They are in the order of their use, and
  * all come before anything is ended.
  *
- * A deletion leaves each team that has other people, and destroys the person's other teams and the account. A *keeper*
- * is a server that stores encrypted copies of them.
+ * A deletion leaves each team that has other people, and destroys the person's other teams and the account.
  */
 import type { Risk } from "../../../copies/custody/risk.ts";
 import type { LeaveChoices } from "./leaving-rules.ts";
@@ -65,9 +64,7 @@ export interface SyncFacts {
   readonly hasOtherPeople: boolean;
 }
 
-/**
- * Whether this device knows the present members of a root. The deletion neither leaves nor destroys an `outdated` team.
- */
+/** Whether this device knows a root's present members. An `outdated` team is neither left nor destroyed. */
 export function judgeSync(
   sync: SyncFacts,
   { force }: LeaveChoices,

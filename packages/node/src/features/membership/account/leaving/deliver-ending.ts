@@ -2,7 +2,7 @@
  * Sends other nodes the news that this device has left a root, or has destroyed it. Until one of them has that
  * *ending*, it exists only in this device's copy, and deleting the copy would undo it (accounts.md).
  *
- * A *root* is a team or an account. A *keeper* is a server that stores its encrypted writes.
+ * A *root* is a team or an account.
  */
 import type { Store } from "@lattice/kernel";
 import { coded, equalBytes, type PubKey, type Reason } from "@lattice/model";
@@ -16,11 +16,10 @@ export async function announceDestruction(
   root: Store,
   signal: AbortSignal,
 ): Promise<Reason[]> {
-  // This syncs with the keepers, and returns those that still lack the destruction.
-  const untold = await own.encryption.keepers.untold(root);
-  const refusing = untold.filter((keeper) => isRefusing(own, root, keeper));
+  const keepersBehind = await own.encryption.keepers.untold(root);
+  const refusing = keepersBehind.filter((keeper) => isRefusing(own, root, keeper));
   const warnings = refusing.map((keeper) => copyMayStay(own.ports.membership.labelOf(root, keeper)));
-  if (untold.length > refusing.length) {
+  if (keepersBehind.length > refusing.length) {
     const text = "a keeper has not heard of that yet: keep this device online until it has";
     return [...warnings, coded("keeper-unreachable", {}, text)];
   }

@@ -9,7 +9,7 @@
  *   out       The device has nothing to remove: it has left or is leaving, or the team has ended.
  *
  * A key *outranks* the younger keys of its person, and can remove only those. The recovery phrase is usually the
- * oldest. A *keeper* is a server that stores a team's encrypted writes.
+ * oldest.
  */
 
 export interface LeaveChoices {
@@ -32,9 +32,7 @@ export interface TeamFacts {
   readonly isHandedOver: boolean;
   /** The copy shows that the person still has a recovery phrase in the team. */
   readonly hasRecoveryKey: boolean;
-  /**
-   * The person's keys in the copy, except this device. A `lost-phrase` is one whose words the account does not have.
-   */
+  /** The person's keys, except this device. The account does not have the words of a `lost-phrase`. */
   readonly otherKeys: readonly ("device" | "phrase" | "lost-phrase")[];
 }
 

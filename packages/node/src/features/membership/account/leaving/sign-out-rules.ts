@@ -2,8 +2,7 @@
  * Decides whether a device may sign out of its account, and so delete its copies (accounts.md). Core.
  *
  * The person stays in all teams. So the device may go if their recovery phrase and a keeper bring back all that it has.
- * A *keeper* is a server that stores encrypted copies of the account and its teams. A forced sign-out skips these
- * rules.
+ * A forced sign-out skips these rules.
  */
 import type { Reason } from "@lattice/model";
 import type { Gap } from "../recovery-gaps.ts";
@@ -21,9 +20,7 @@ export type SignOutFacts =
 
 export interface ActiveAccount {
   readonly account: "active";
-  /**
-   * The phrase that the user has given. It proves nothing if it may come from a *bound* passkey, which has no backup.
-   */
+  /** A given phrase proves nothing if it may come from a *bound* passkey, which has no backup. */
   readonly givenPhrase: "none" | "proven" | "from-bound-passkey";
   /** As far as this device knows, the user has the phrase only in a passkey that is backed up. */
   readonly isPhraseInPasskey: boolean;
@@ -47,12 +44,7 @@ export function judgeSignOut(facts: SignOutFacts): SignOutRefusal | undefined {
 
 function judgeActive(facts: ActiveAccount): SignOutRefusal | undefined {
   const isProven = facts.givenPhrase === "proven";
-  // Three kinds of gap do not count. `missing`: this device lacks the team, so it has nothing of it to lose.
-  // `stranded`: the data is in a team that this device is out of, which the next rule judges. `phrase`: the user may
-  // not have the phrase, which a proven one refutes.
-  const gap = facts.gaps.find(
-    ({ kind }) => kind !== "missing" && kind !== "stranded" && !(kind === "phrase" && isProven),
-  );
+  const gap = facts.gaps.find(({ kind }) => preventsSignOut(kind, isProven));
   if (gap !== undefined) return { kind: "gap", why: gap.reason };
 
   // If a team has removed the whole person, the phrase does not bring it back, and this copy may be the last one with
@@ -67,4 +59,14 @@ function judgeActive(facts: ActiveAccount): SignOutRefusal | undefined {
   // for a passkey and then refused.
   if (!facts.isPhraseInPasskey || isProven) return undefined;
   return { kind: facts.givenPhrase === "none" ? "phrase-needed" : "bound-passkey" };
+}
+
+function preventsSignOut(gap: Gap["kind"], isPhraseProven: boolean): boolean {
+  // This device lacks the team, so it has nothing of it to lose.
+  if (gap === "missing") return false;
+  // The data is in a team that this device is out of, which has a rule of its own.
+  if (gap === "stranded") return false;
+  // This gap says that the user may not have the phrase, which a proven one refutes.
+  if (gap === "phrase") return !isPhraseProven;
+  return true;
 }

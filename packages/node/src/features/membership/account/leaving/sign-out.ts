@@ -21,10 +21,7 @@ import { hasUnsentRows, UNSENT_ROWS } from "./unsent-data.ts";
 
 const FORCE = advice("force", "force it");
 
-/**
- * Throws unless the recovery phrase and a *keeper*, a server that stores the account, bring back all that this device
- * has of it. It changes nothing.
- */
+/** Throws unless the recovery phrase and a keeper bring back all that this device has of it. It changes nothing. */
 export async function assertMaySignOut(
   parts: AccountParts,
   signal: AbortSignal,

@@ -1,10 +1,15 @@
-/** Reads what the rules of leaving need to know about a team, from the account's list and this device's copy. */
+/**
+ * Reads what leaving-rules.ts needs to know before a person leaves a team: whether the account lists the team, whether
+ * this device is still in it, and which other devices and phrases of the person would have to go. Each field is
+ * explained at `TeamFacts`.
+ */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, type Hash, type PubKey } from "@lattice/model";
 import { includesBytes } from "../../members/key-checks.ts";
 import { presentKeys } from "../../people/grants.ts";
 import { usableRecoveryKeys } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
+import type { ListedTeam } from "../own/notes.ts";
 import { usableCopyOf } from "../teams/team-copies.ts";
 import type { TeamFacts } from "./leaving-rules.ts";
 
@@ -13,7 +18,7 @@ export function teamFacts(own: OwnAccount, genesisHash: Hash): TeamFacts {
   const listed = own.listed({ genesisHash });
   const root = own.storeOf(genesisHash);
   return {
-    listing: listed === undefined ? "none" : listed.isGone ? "gone" : "present",
+    listing: listingState(listed),
     hasUsableCopy: listed !== undefined && usableCopyOf(own, listed) !== undefined,
     isActive: root !== undefined && own.isActive(root),
     isOutside: root !== undefined && departures.isOutside(root),
@@ -21,6 +26,11 @@ export function teamFacts(own: OwnAccount, genesisHash: Hash): TeamFacts {
     hasRecoveryKey: root?.system.recoveryKeyOf(root.author) !== undefined,
     otherKeys: root === undefined ? [] : kindsOfOtherKeys(own, root),
   };
+}
+
+function listingState(listed: ListedTeam | undefined): TeamFacts["listing"] {
+  if (listed === undefined) return "none";
+  return listed.isGone ? "gone" : "present";
 }
 
 function kindsOfOtherKeys({ notes }: OwnAccount, root: Store): TeamFacts["otherKeys"] {
