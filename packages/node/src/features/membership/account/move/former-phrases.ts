@@ -15,7 +15,7 @@ import { FORMER_ACCOUNTS_MAX } from "../../../../limits.ts";
 import { includesBytes } from "../../members/key-checks.ts";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { recoveryKeysFor } from "../../people/add-phrase.ts";
-import type { Notes } from "../account-notes.ts";
+import type { Notes } from "../own/notes.ts";
 
 const CONTEXT = utf8("lattice/former-phrase/1");
 

@@ -29,9 +29,8 @@ export async function linkFormerAccount(own: OwnAccount, former: Store, signal: 
 }
 
 /**
- * The link names all that still hold the former account: its *keepers*, the servers that store it, and the devices that
- * have not moved. Even devices without an address are named, because a deletion takes an account for gone if its link
- * names nobody.
+ * The link names all that still hold the former account: its keepers and the devices that have not moved. Even devices
+ * without an address are named, because a deletion takes an account for gone if its link names nobody.
  */
 function linkToHolders(own: OwnAccount, former: Store): string {
   const link = decodeStoreLink(linkTo(own, former))!;

@@ -20,9 +20,9 @@ export async function lostCircles(root: Store, target: PubKey): Promise<Reason |
 
   // An admin can add people to a circle with a name. One without a name has fixed people, so its loss is final.
   const names = lost.flatMap(({ address }) => ("name" in address ? `"${address.name}"` : []));
-  const listCount = lost.length - names.length;
+  const unnamedCount = lost.length - names.length;
   const losses = [
-    ...(listCount > 0 ? [`you lose ${counted(listCount, "circle")} with fixed people for good`] : []),
+    ...(unnamedCount > 0 ? [`you lose ${counted(unnamedCount, "circle")} with fixed people for good`] : []),
     ...(names.length > 0 ? [`an admin must add you to ${names.join(", ")} again`] : []),
   ];
   const team = teamName(root);

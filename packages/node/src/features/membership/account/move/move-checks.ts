@@ -3,8 +3,6 @@
  *
  * A move takes along only what is on the device, and then deletes its copy of the old account. So it is refused if it
  * would lose something, unless the user forces it.
- *
- * A *keeper* is a server that stores an encrypted copy of the account.
  */
 import { advice, coded, LatticeError, reason } from "@lattice/model";
 

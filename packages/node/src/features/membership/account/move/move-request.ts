@@ -16,9 +16,7 @@ export interface MoveRequest {
    * still on this device.
    */
   readonly oldPhrase?: string | undefined;
-  /**
-   * Goes on without the old phrase, with private tables that may be incomplete, and even if the user loses a circle.
-   */
+  /** Goes on without the old phrase, with incomplete private tables, and even if the user loses a circle. */
   readonly force?: boolean | undefined;
   readonly signal: AbortSignal;
 }

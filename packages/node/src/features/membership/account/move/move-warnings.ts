@@ -28,8 +28,8 @@ function passkeysLeftBehind(former: Store): Reason[] {
 }
 
 /**
- * A *keeper* is a server that stores encrypted copies. It usually holds an account because it holds one of its teams.
- * `ownKeepers` hold it under an access token of the account's own, which does not move.
+ * A keeper usually holds an account because it holds one of its teams. `ownKeepers` hold it under an access token of
+ * the account's own, which does not move.
  */
 function tokenLeftBehind(own: OwnAccount, former: Store): Reason[] {
   const hadToken = own.notesOf(former).ownKeepers.size > 0;

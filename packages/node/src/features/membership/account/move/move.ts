@@ -15,10 +15,11 @@ import { keysOfPhrase } from "../../people/phrase/phrase.ts";
 import { accountHexIn, setAccountHex, setUnsavedPhrase } from "../account-settings.ts";
 import type { AccountTasks } from "../background/account-tasks.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { discardAccount } from "../own/discard-account.ts";
 import { openFormerPhrase, sealFormerPhrase } from "./former-phrases.ts";
 import type { MoveOrRenewal } from "./move-request.ts";
 import { pendingMove, setPendingMove, type PendingMove } from "./pending-move.ts";
-import { stepsToGoBack, stepsToSwitch, type SwitchStep } from "./switch-steps.ts";
+import { stepsToGoBack, stepsToSwitch, type SwitchStep, type SwitchFacts } from "./switch-steps.ts";
 
 export class Move {
   readonly #tasks: AccountTasks;
@@ -69,12 +70,12 @@ export class Move {
     const { phrase, oldPhrase = unsavedPhrase, isRenewal } = request;
     const phraseKey = phrase === undefined ? undefined : keysOfPhrase(phrase).publicKey;
 
+    const canSeal = oldPhrase !== undefined && phraseKey !== undefined;
     const move = {
       accountHex: accountHexIn(inventory),
       phraseKey: people.phraseKey,
       unsavedPhrase,
-      sealedPhrase:
-        oldPhrase === undefined ? undefined : phraseKey && sealFormerPhrase(oldPhrase, phraseKey, random),
+      sealedPhrase: canSeal ? sealFormerPhrase(oldPhrase, phraseKey, random) : undefined,
     };
     // A user who has typed the new phrase has it elsewhere. In a *renewal*, this device has generated it, so it keeps
     // the words as `unsavedPhrase` until the user has saved them.
@@ -112,8 +113,7 @@ export class Move {
 
     await setPendingMove(inventory, undefined);
     this.#tasks.noteChange();
-    // The process may end next, so the background work runs now, and sends the account and the teams to their
-    // *keepers*, the servers that store them.
+    // The process may end next, so the background work runs now, and sends the account and the teams to their keepers.
     await this.#tasks.settle(...own.teams());
     return warnings;
   }
@@ -125,7 +125,7 @@ export class Move {
     const move = pendingMove(inventory);
     if (move === undefined) return;
     await own.inTurn(() => {
-      const copy = own.root ? "admitted" : own.whyClosed ? "not-open" : "unadmitted";
+      const copy = stateOfCopy(own);
       return this.#apply(stepsToGoBack(move, { accountHex: accountHexIn(inventory), copy }));
     });
     this.#tasks.noteChange();
@@ -138,7 +138,7 @@ export class Move {
       if (step.kind === "set-account") await setAccountHex(inventory, step.accountHex);
       if (step.kind === "set-unsaved-phrase") await setUnsavedPhrase(inventory, step.phrase);
       if (step.kind === "set-phrase-key") await people.usePhrase(step.phraseKey);
-      if (step.kind === "discard-account") await this.#own.discard();
+      if (step.kind === "discard-account") await discardAccount(this.#own);
     }
   }
 }
@@ -151,4 +151,9 @@ function oldPhraseOf(move: PendingMove, newPhrase: string | undefined): string |
   const { phraseKey, sealedPhrase, unsavedPhrase } = move;
   if (phraseKey === undefined || sealedPhrase === undefined || newPhrase === undefined) return unsavedPhrase;
   return openFormerPhrase({ phraseKey, sealed: sealedPhrase }, keysOfPhrase(newPhrase));
+}
+
+function stateOfCopy(own: OwnAccount): SwitchFacts["copy"] {
+  if (own.root) return "admitted";
+  return own.whyClosed ? "not-open" : "unadmitted";
 }

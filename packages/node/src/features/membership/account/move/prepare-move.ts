@@ -97,15 +97,15 @@ async function assertKeepsCircles(
   for (const root of own.teams().filter(hasCircles)) {
     const target = findActor(root, phrase, own.ports.clock);
     const source = findActor(root, seniorPhrase(own.notes, root, oldPhrase), own.ports.clock);
-    const losses =
-      target && source && mayMerge(root, { source, target }) && (await lostCircles(root, target.key));
+    if (!target || !source || !mayMerge(root, { source, target })) continue;
+    const losses = await lostCircles(root, target.key);
     if (!losses) continue;
     const text = reason`${losses}: export your data first, and then ${advice("force", "force it")}`;
     throw new LatticeError("failed-precondition", circlesNotMoved(root, text));
   }
 }
 
-/** A *keeper* is a server that stores the account. The answers of the keepers decide what a refusal advises. */
+/** The answers of the keepers decide what a refusal advises. */
 function keeperAnswers({ ports: { membership, connector } }: OwnAccount, account: Store): KeeperAnswer[] {
   return membership.keepersOf(account).map((keeper) => {
     if (connector.session(account, keeper)?.isLive === true) return "connected";

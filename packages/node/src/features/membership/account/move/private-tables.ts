@@ -73,7 +73,7 @@ async function syncNewAccount(own: OwnAccount, signal: AbortSignal): Promise<voi
   const hasKeeper = membership.keepersOf(own.rootOrThrow()).length > 0;
   if (maySkipSync({ hasOtherDevices: own.devices.length > 1, hasEnded: false, hasKeeper })) return;
   const what = "the private tables of the new account have not synced";
-  // A *keeper* is a server that stores the account. One that answers but refuses gets its own error, not "unreachable".
+  // A keeper that answers but refuses gets its own error, not "unreachable".
   const [refusal] = own.encryption.keepers.troubles(own.rootOrThrow());
   if (refusal !== undefined)
     throw new LatticeError(

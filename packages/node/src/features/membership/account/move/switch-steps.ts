@@ -35,9 +35,7 @@ export function stepsToSwitch(move: PendingMove, next: AccountSettings): SwitchS
   ];
 }
 
-/**
- * Restores the old settings. Empty if the new account has or may have admitted this device: the move must then finish.
- */
+/** Empty if the new account has or may have admitted this device, because the move must then finish. */
 export function stepsToGoBack(move: PendingMove, { accountHex, copy }: SwitchFacts): SwitchStep[] {
   const hasSwitched = accountHex !== move.accountHex;
   // A copy that is not open may have admitted this device, so it must not be discarded.

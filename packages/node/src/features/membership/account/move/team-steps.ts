@@ -47,9 +47,7 @@ export interface MergeFacts {
   readonly mayRevokeDevice: boolean;
   /** The team has a revocation of this device, which has lowered its role or removed it at some time. */
   readonly hasRevocations: boolean;
-  /**
-   * The source or the target is an admin. An admin source passes that role on, so the target then admits as an admin.
-   */
+  /** An admin source passes that role on, so the target then admits as an admin too. */
   readonly isEitherAdmin: boolean;
 }
 

@@ -10,8 +10,9 @@ import type { Store } from "@lattice/kernel";
 import { equalBytes, type Reason } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { keysOfPhrase } from "../../people/phrase/phrase.ts";
-import { isAddedByRemovedDevice, type Notes } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { removeCopy } from "../own/discard-account.ts";
+import { type Notes, isAddedByRemovedDevice } from "../own/notes.ts";
 import { hasWords, sealFormerPhrase, withFormerPhrases } from "./former-phrases.ts";
 import { linkFormerAccount } from "./link-former-account.ts";
 import { moveWarnings } from "./move-warnings.ts";
@@ -51,7 +52,7 @@ export async function transferAccount(
   warnings.push(...moveWarnings(own, former));
 
   // Only tables are copied. Any other data would be lost with the former account, which then stays.
-  if (hasOnlyTables(own, former)) await own.removeCopy(former);
+  if (hasOnlyTables(own, former)) await removeCopy(own, former);
   else
     warnings.push(
       `the old account has data that cannot be merged, so it stays on this device as the store ${shortForm(former.id)}`,
