@@ -1,6 +1,6 @@
 /**
  * Lists the gaps of an account before a step that gives up data, such as a sign-out (accounts.md). A *gap* is something
- * that the recovery phrase and a *keeper*, a server with encrypted copies, would not bring back.
+ * that the recovery phrase and a keeper would not bring back.
  *
  * A keeper may have lost what it has once confirmed, as after a restore from a backup. So only a keeper that answers
  * now counts here, and only with what it confirms in its present session.

@@ -1,10 +1,10 @@
 /**
  * Reminds a user to keep a link to each store that is not in an account.
  *
- * A recovery phrase alone does not say which store to recover, or where its *keepers* are: the servers with its
- * encrypted copy. A person's *account* lists that for its teams. For any other store the user must keep a *link*, a
- * token that names the store and its keepers. They must make a new one when the store has replaced all keepers that the
- * link names. The list of what needs attention shows the reminder, and so do the calls about keepers.
+ * A recovery phrase alone does not say which store to recover, or where its keepers are. A person's account lists that
+ * for its teams. For any other store the user must keep a *link*, a token that names the store and its keepers. They
+ * must make a new one when the store has replaced all keepers that the link names. The list of what needs attention
+ * shows the reminder, and so do the calls about keepers.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, reason, toHex, type Reason } from "@lattice/model";

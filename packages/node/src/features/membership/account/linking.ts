@@ -1,13 +1,13 @@
 /**
  * The two ends of a *link*: a token with which a new device joins the account of the device that has made it
- * (accounts.md). An *account* is an encrypted store that lists one person's teams and devices.
+ * (accounts.md).
  *
  * Say Ann links her phone on her laptop. The link carries a *ticket*: an invite that admits the phone to the account
  * only. The phone then writes its *consent* there: a signature that lets the laptop admit it to teams. The laptop does
  * so, and the phone fetches those teams.
  *
  * Background tasks do all that. The functions here wait for them, so that a command can tell its user when the device
- * is ready. That includes a sync with the *keepers*, the servers that store encrypted copies.
+ * is ready. That includes a sync with the keepers.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, LatticeError, reason, reasonOf, type PubKey } from "@lattice/model";
@@ -16,10 +16,10 @@ import { isMigrated } from "../people/migration/assert-migrated.ts";
 import { LINK_WAIT_MS } from "../../../limits.ts";
 import { inviteOfAccountLink } from "../joining/account-link.ts";
 import type { JoinChoices } from "../joining/joining.ts";
-import { consentIn } from "./account-notes.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
 import { enterAccount } from "./enter-account.ts";
 import type { OwnAccount } from "./own-account.ts";
+import { consentIn } from "./own/notes.ts";
 import { returnAdvice } from "./removal/return-advice.ts";
 import { awaitReceipts } from "./sources/holders.ts";
 import { missingTeams } from "./teams/team-copies.ts";
@@ -36,14 +36,14 @@ export async function awaitLinked(
   const { own } = tasks.parts;
   const { clock, self } = own.ports;
   const token = decodeInviteToken(inviteOfAccountLink(link));
-  const findUser = (): PubKey | undefined => userOf(own.rootOrThrow(), token);
+  const findLinkedDevice = (): PubKey | undefined => deviceAdmittedBy(own.rootOrThrow(), token);
 
   const untilExpiry = { timeoutMs: token.expiresMs - clock.now(), signal };
-  const isUsed = await tasks.until(() => findUser() !== undefined, untilExpiry);
+  const isUsed = await tasks.until(() => findLinkedDevice() !== undefined, untilExpiry);
   // Every ticket for a device lasts ten minutes.
   if (!isUsed)
     throw new LatticeError("invite-expired", "no device has used the link in ten minutes: make a new one");
-  const device = findUser()!;
+  const device = findLinkedDevice()!;
 
   // Until an admin's node has *migrated* a team of an earlier release, it admits devices only with the phrase. Waiting
   // for it would not help.
@@ -62,8 +62,7 @@ export async function awaitLinked(
   };
 }
 
-/** The present member of the account that has come in with this ticket. */
-function userOf({ system }: Store, ticket: InviteToken): PubKey | undefined {
+function deviceAdmittedBy({ system }: Store, ticket: InviteToken): PubKey | undefined {
   const users = (system.invite(inviteId(ticket))?.users ?? []) as PubKey[];
   return users.find((key) => system.isMember(key));
 }

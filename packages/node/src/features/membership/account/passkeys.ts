@@ -3,9 +3,9 @@
  * Service.
  *
  * A passkey computes a secret, which a page passes in. The phrase is encrypted for that secret, and written to the
- * account's store as a *box*. A new device has no copy of the account, so it asks a *keeper*, a server with a copy. It
- * shows a *claim*, which is a hash of the secret. The keeper answers with the box that fits, and the device then
- * recovers with the phrase as usual.
+ * account's store as a *box*. A new device has no copy of the account, so it asks a keeper. It shows a *claim*, which
+ * is a hash of the secret. The keeper answers with the box that fits, and the device then recovers with the phrase as
+ * usual.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, codeIn, equalBytes, LatticeError, reason, reasonOf, type Hash } from "@lattice/model";
@@ -69,7 +69,7 @@ export class Passkeys {
       throw new LatticeError("failed-precondition", text);
     }
 
-    const hasBox = this.#phraseHere(passkey) !== undefined;
+    const hasBox = this.#phraseFromOwnCopy(passkey) !== undefined;
     if (!hasBox) await writeBox(root, sealForPasskey(phrase, passkey, own.ports.random));
     // This sends the box to the keepers. The teams are included, because a keeper holds an account only for their sake.
     await this.#tasks.settle(...own.teams());
@@ -94,12 +94,12 @@ export class Passkeys {
 
   /** Returns the phrase, if this device has a copy of the account with the passkey's box. */
   async openHere(passkey: ReadPasskey): Promise<string | undefined> {
-    const phrase = this.#phraseHere(passkey);
+    const phrase = this.#phraseFromOwnCopy(passkey);
     if (phrase !== undefined) await this.#noteOpened(passkey);
     return phrase;
   }
 
-  #phraseHere(passkey: Passkey): string | undefined {
+  #phraseFromOwnCopy(passkey: Passkey): string | undefined {
     const copy = this.#own.storeOf(passkey.genesisHash);
     if (copy === undefined) return undefined;
     const boxes = claimedBoxes(copy, claimOf(passkey));

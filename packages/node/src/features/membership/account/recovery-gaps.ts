@@ -5,8 +5,7 @@
  * This is the only judge of that question. The status, a sign-out and a backup only choose the kinds of gaps that
  * matter to them.
  *
- * A *keeper* is a server that stores encrypted copies, and confirms what it has with signed *receipts*. A *root* is a
- * store without a parent: a team, or the *account*, which lists a person's teams and devices.
+ * A *receipt* is a keeper's signed confirmation of what it holds. A *root* is the top store of a team or an account.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf } from "@lattice/kernel/internal";
@@ -14,7 +13,7 @@ import { mayOweCircleKeys, usedCirclesOf } from "@lattice/keyring";
 import { advice, coded, reason, type PubKey, type Reason } from "@lattice/model";
 import { teamName } from "../../../stores/store-name.ts";
 import { freeDeviceSlots } from "../people/grants.ts";
-import { keeperFindings, notCoveredByPhrase, teamMissing } from "./account-findings.ts";
+import { keeperFindings, teamMissing } from "./account-findings.ts";
 import type { AccountParts } from "./account-parts.ts";
 import { MOVE_UNFINISHED, newerPhraseFindings } from "./move/move-findings.ts";
 import type { OwnAccount } from "./own-account.ts";
@@ -24,6 +23,7 @@ import { uninformedKeepers } from "./sources/uninformed-keepers.ts";
 import { absentFileWarnings, cutCheckpointWarnings, howToGetKeeper } from "./status-warnings.ts";
 import { strandedTeams, strandedWarning } from "./teams/former-teams.ts";
 import { missingTeams, usableCopyOf } from "./teams/team-copies.ts";
+import { notCoveredByPhrase } from "./teams/team-findings.ts";
 import { isListingCurrent } from "./teams/team-listing.ts";
 
 export type { Gap };
@@ -35,18 +35,21 @@ type KeeperTest = (root: Store, keeper: PubKey) => boolean;
  * Returns the gaps in the order in which the user should close them. By default, it relies on the receipts that this
  * node has, which may be old. A step that gives up data must use `confirmedGaps` instead.
  */
-export async function recoveryGaps(parts: AccountParts, counts: KeeperTest = () => true): Promise<Gap[]> {
+export async function recoveryGaps(
+  parts: AccountParts,
+  trustsKeeper: KeeperTest = () => true,
+): Promise<Gap[]> {
   const { own } = parts;
   // A copy that this node cannot decrypt is left out here, because its team counts as missing.
   const teams = own.teams().filter((root) => usableCopyOf(own, own.listed(root)!) !== undefined);
   // The unlisted and missing teams are read before the waits, like `teams`. A team that gets listed meanwhile would
   // otherwise be in neither list.
   const unlisted = own.otherRoots().filter((root) => !own.hasTeam(root));
-  const ofUnlisted = unlisted.flatMap((root) => unlistedGaps(teamOf(own, root)));
+  const gapsOfUnlisted = unlisted.flatMap((root) => unlistedGaps(describeTeam(own, root)));
   const missing = missingTeams(own);
 
-  const ofTeams = await Promise.all(teams.map((root) => teamGaps(own, root, counts)));
-  const ofAccountRoot = await accountRootGaps(parts, counts);
+  const ofTeams = await Promise.all(teams.map((root) => teamGaps(own, root, trustsKeeper)));
+  const gapsOfAccount = await accountRootGaps(parts, trustsKeeper);
   // This device is out of these teams, but has writes or files of them that no member has confirmed.
   const stranded = await strandedTeams(own);
   const { whyUnsaved } = own.phrase;
@@ -60,9 +63,9 @@ export async function recoveryGaps(parts: AccountParts, counts: KeeperTest = () 
       team: root.genesisHash,
       reason: strandedWarning(own, root),
     })),
-    ...ofUnlisted,
+    ...gapsOfUnlisted,
     ...ofTeams.flat(),
-    ...ofAccountRoot,
+    ...gapsOfAccount,
     ...missing.map((team): Gap => ({
       kind: "missing",
       team: team.genesisHash,
@@ -71,14 +74,14 @@ export async function recoveryGaps(parts: AccountParts, counts: KeeperTest = () 
   ];
 }
 
-function teamOf(own: OwnAccount, root: Store): Team {
+function describeTeam(own: OwnAccount, root: Store): Team {
   const [whyUncovered] = notCoveredByPhrase(own, root);
   const isEncrypted = cipherOf(root) !== undefined;
   return { genesisHash: root.genesisHash, name: teamName(root), isEncrypted, whyUncovered };
 }
 
-async function teamGaps(own: OwnAccount, root: Store, counts: KeeperTest): Promise<Gap[]> {
-  const team = teamOf(own, root);
+async function teamGaps(own: OwnAccount, root: Store, trustsKeeper: KeeperTest): Promise<Gap[]> {
+  const team = describeTeam(own, root);
   const gaps = entryGaps(team, {
     newerPhrase: newerPhraseFindings(own, root)[0],
     noRoom: whyNoRoom(own, root),
@@ -88,10 +91,10 @@ async function teamGaps(own: OwnAccount, root: Store, counts: KeeperTest): Promi
 
   // The account's link to the team must lead to the present keepers. Devices renew that link by themselves.
   const isFindable = own.notes.phraseKey !== undefined && isListingCurrent(own, root);
-  if (isFindable && (await isKeptWithCircles(own, root, counts))) return [];
+  if (isFindable && (await isKeptWithCircles(own, root, trustsKeeper))) return [];
   // The root may have closed during the wait.
   const cause = root.isOpen ? await whyTeamIsUnkept(own, root) : undefined;
-  return [unkeptGap({ cause, isKeeperConnected: hasConnectedKeeper(own, root, counts) }, team)];
+  return [unkeptGap({ cause, isKeeperConnected: hasConnectedKeeper(own, root, trustsKeeper) }, team)];
 }
 
 /**
@@ -99,11 +102,11 @@ async function teamGaps(own: OwnAccount, root: Store, counts: KeeperTest): Promi
  * with the whole root has all writes that share those keys. So it remains to check that this device owes no further
  * key. That is checked again after the wait.
  */
-async function isKeptWithCircles(own: OwnAccount, root: Store, counts: KeeperTest): Promise<boolean> {
+async function isKeptWithCircles(own: OwnAccount, root: Store, trustsKeeper: KeeperTest): Promise<boolean> {
   // This loads the code for circles. If that fails, `mayOweCircleKeys` assumes that a key is owed.
   await Promise.allSettled([usedCirclesOf(root)]);
   if (mayOweCircleKeys(root)) return false;
-  return (await isOnKeeper(own, root, (keeper) => counts(root, keeper))) && !mayOweCircleKeys(root);
+  return (await isOnKeeper(own, root, (keeper) => trustsKeeper(root, keeper))) && !mayOweCircleKeys(root);
 }
 
 /** Why no keeper has all of the team. Undefined if no keeper has answered, or if a keeper only needs more time. */
@@ -117,7 +120,7 @@ async function whyTeamIsUnkept(own: OwnAccount, root: Store): Promise<Reason | u
   return absentFiles;
 }
 
-async function accountRootGaps(parts: AccountParts, counts: KeeperTest): Promise<Gap[]> {
+async function accountRootGaps(parts: AccountParts, trustsKeeper: KeeperTest): Promise<Gap[]> {
   const { own, keepers } = parts;
   const { root } = own;
   if (root === undefined) return [];
@@ -126,16 +129,16 @@ async function accountRootGaps(parts: AccountParts, counts: KeeperTest): Promise
 
   // A keeper is *wanted* if it holds a team of the account, or has a token for it. Any other keeper deletes the
   // account.
-  const isKept = await isOnKeeper(own, root, (keeper) => keepers.isWanted(keeper) && counts(root, keeper));
+  const isReliable = (keeper: PubKey): boolean => keepers.isWanted(keeper) && trustsKeeper(root, keeper);
+  const isKept = await isOnKeeper(own, root, isReliable);
   // The root may have closed during the wait.
   const uninformed = root.isOpen ? uninformedKeepers(parts, root) : [];
   // An *uninformed* keeper has not heard of a newer keeper, so a recovery there would miss the latest writes.
   if (isKept) return uninformed.map((why) => ({ kind: "uninformed", reason: why }));
   const cause = root.isOpen ? whyAccountIsUnkept(parts, root) : undefined;
-  return [unkeptGap({ cause, isKeeperConnected: hasConnectedKeeper(own, root, counts) })];
+  return [unkeptGap({ cause, isKeeperConnected: hasConnectedKeeper(own, root, trustsKeeper) })];
 }
 
-/** Like `whyTeamIsUnkept`. */
 function whyAccountIsUnkept(parts: AccountParts, root: Store): Reason | undefined {
   const { own } = parts;
   const [trouble] = [...keeperFindings(parts, root), ...own.encryption.keepers.troubles(root)];
@@ -151,9 +154,10 @@ function whyNoRoom(own: OwnAccount, root: Store): Reason | undefined {
   return own.ports.retirements.crowding(root)[0] ?? coded("many-devices", { count }, text);
 }
 
-function hasConnectedKeeper({ ports }: OwnAccount, root: Store, counts: KeeperTest): boolean {
+function hasConnectedKeeper({ ports }: OwnAccount, root: Store, trustsKeeper: KeeperTest): boolean {
   const isConnected = (keeper: PubKey): boolean => ports.connector.session(root, keeper)?.isLive === true;
   return (
-    root.isOpen && ports.membership.keepersOf(root).some((each) => isConnected(each) && counts(root, each))
+    root.isOpen &&
+    ports.membership.keepersOf(root).some((each) => isConnected(each) && trustsKeeper(root, each))
   );
 }

@@ -2,9 +2,8 @@
  * Brings an account and its teams to this device with the recovery phrase, as after the loss of all other devices
  * (accounts.md). Driver of recovery/recovery-plan.ts.
  *
- * An *account* is an encrypted store that lists one person's teams and devices. The phrase determines its *genesis*,
- * the first write, which identifies the store. So the user needs only the address of a device or a *keeper* (a server)
- * that has the account. Each step can be repeated.
+ * The phrase determines the account's *genesis*, the first write, which identifies the store. So the user needs only
+ * the address of a device or a keeper that has the account. Each step can be repeated.
  */
 import type { Store } from "@lattice/kernel";
 import { LatticeError, say, type Reason } from "@lattice/model";
@@ -15,6 +14,7 @@ import { canRecoverWith } from "../people/add-phrase.ts";
 import type { AccountTasks } from "./background/account-tasks.ts";
 import { enterAccount } from "./enter-account.ts";
 import type { OwnAccount } from "./own-account.ts";
+import { chooseAccount } from "./own/choose-account.ts";
 import { failureToReport, mayAskNext, planRecovery, type RecoveryFacts } from "./recovery/recovery-plan.ts";
 import { explainForRecovery } from "./sources/explain-for-recovery.ts";
 import { awaitReceipts } from "./sources/holders.ts";
@@ -33,7 +33,6 @@ export interface RecoveryRequest extends Pick<JoinChoices, "name" | "force" | "s
 
 /** Enters the account with its phrase, and then each team that it has ever listed. Returns those that have failed. */
 export function recover(tasks: AccountTasks, request: RecoveryRequest): Promise<TeamFailure[]> {
-  // The background task that fetches teams rests meanwhile, because the recovery enters all of them itself.
   return tasks.parts.joiner.duringRecovery(() => runRecovery(tasks, request));
 }
 
@@ -43,7 +42,8 @@ async function runRecovery(
 ): Promise<TeamFailure[]> {
   const { own, joiner } = tasks.parts;
   const { people, custody, retirements } = own.ports;
-  const { hash: genesisHash, body, signature } = own.genesisOf(phrase);
+  const genesis = own.genesisOf(phrase);
+  const genesisHash = genesis.hash;
   const phraseKey = keysOfPhrase(phrase).publicKey;
   // A keeper that may have lost writes says so for each store, but the user should read it once.
   const lossByText = new Map<string, Reason>();
@@ -55,25 +55,20 @@ async function runRecovery(
   const syncAccount = (): Promise<boolean> =>
     custody.catchUp(own.rootOrThrow(), choices.signal ?? new AbortController().signal);
 
-  const earlier = own.storeOf(genesisHash);
+  const copyBeforeSync = own.storeOf(genesisHash);
   // An earlier join with the phrase may have entered the root like any other store, without making it the account.
-  if (earlier !== undefined && own.isActive(earlier)) await own.inTurn(() => own.choose(genesisHash));
+  if (copyBeforeSync !== undefined && own.isActive(copyBeforeSync))
+    await own.inTurn(() => chooseAccount(own, genesisHash));
   // This sync may be the first to show that the account has removed this device.
-  if (planRecovery(factsOf(own, earlier, keeper)) === "inside") await syncAccount();
+  if (planRecovery(factsOf(own, copyBeforeSync, keeper)) === "inside") await syncAccount();
   const copy = own.storeOf(genesisHash);
-  // `inside`: this device is in the account already. The verdicts `ask-…` say whom to ask for the account.
   const verdict = planRecovery(factsOf(own, copy, keeper));
-  if (verdict !== "inside") {
+  const mustJoin = verdict !== "inside";
+  if (mustJoin) {
     // The phrase is not mistyped if this node has a copy of its account, or if one of its teams has that phrase.
     const isPhraseRight =
       copy !== undefined || own.otherRoots().some((root) => canRecoverWith(root, phraseKey));
-    const enter = async (members: Sources): Promise<void> => {
-      // A join needs a link, so one is built from the derived genesis and the peers to ask.
-      const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });
-      await enterAccount(tasks, { genesisHash, token }, { ...choices, phrase, onLoss }).catch(
-        (error: unknown) => explainForRecovery(error, { isPhraseRight }),
-      );
-    };
+    const enter = entryWithPhrase(tasks, { genesis, isPhraseRight }, { ...choices, phrase, onLoss });
     if (verdict === "needs-address") throw needsAddress();
     if (verdict === "ask-address") await enter(await sourcesAt(own, keeper!, choices.signal));
     if (verdict === "ask-keepers") await enter(holdersOf(own, copy!).keepers);
@@ -84,7 +79,7 @@ async function runRecovery(
   await people.usePhrase(phraseKey);
   await own.phrase.confirmIfTyped(phrase);
 
-  if (verdict !== "inside") await syncAccount();
+  if (mustJoin) await syncAccount();
   const failures = await joiner.enterAll({ ...choices, phrase, onLoss });
 
   // Each recovery adds a device, and a person can have only so many. So `makeRoom` removes devices that have long been
@@ -98,6 +93,21 @@ async function runRecovery(
   await tasks.settle(...own.teams());
   await awaitReceipts(own);
   return failures;
+}
+
+/** Returns a function that joins the account at the given peers. A join needs a link, so it builds one. */
+function entryWithPhrase(
+  tasks: AccountTasks,
+  { genesis, isPhraseRight }: { genesis: ReturnType<OwnAccount["genesisOf"]>; isPhraseRight: boolean },
+  choices: JoinChoices,
+): (members: Sources) => Promise<void> {
+  const { hash: genesisHash, body, signature } = genesis;
+  return async (members) => {
+    const token = encodeStoreLink({ genesis: { body, signature: signature! }, members });
+    await enterAccount(tasks, { genesisHash, token }, choices).catch((error: unknown) =>
+      explainForRecovery(error, { isPhraseRight }),
+    );
+  };
 }
 
 /** Asks the peers in turn, because a join gives up as soon as its first peer lacks the account. */
@@ -117,10 +127,15 @@ async function enterThroughAny(sources: Sources, enter: (members: Sources) => Pr
 
 function factsOf(own: OwnAccount, copy: Store | undefined, address: string | undefined): RecoveryFacts {
   return {
-    copy: copy === undefined ? "none" : copy === own.root ? "own" : "imported",
+    copy: kindOfCopy(own, copy),
     hasEnded: own.whyEnded !== undefined,
     isLocked: own.root?.gate.find("locked") !== undefined,
     hasAddress: address !== undefined,
     isMoving: own.isMoving,
   };
+}
+
+function kindOfCopy(own: OwnAccount, copy: Store | undefined): RecoveryFacts["copy"] {
+  if (copy === undefined) return "none";
+  return copy === own.root ? "own" : "imported";
 }

@@ -8,8 +8,8 @@ import { storeIdOf, type PubKey } from "@lattice/model";
 import { shortForm } from "@lattice/model/internal/short-form";
 import { teamName } from "../../../stores/store-name.ts";
 import { ACCOUNT_TIMESTAMP } from "../people/account-timestamp.ts";
-import type { ListedTeam } from "./account-notes.ts";
 import type { OwnAccount } from "./own-account.ts";
+import type { ListedTeam } from "./own/notes.ts";
 
 export function deviceSelector(own: OwnAccount, key: PubKey): string {
   const name = own.nameOf(key);

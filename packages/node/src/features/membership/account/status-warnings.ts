@@ -1,7 +1,6 @@
 /**
  * The warnings in the status of an account, which say why the phrase and a keeper would not bring everything back. A
- * *keeper* is a server that stores encrypted copies. A *root* is a store without a parent: a team, or the account
- * itself.
+ * *root* is the top store of a team or of the account.
  *
  * They include the *findings*: the problems that the node reports even unasked. The other warnings concern choices,
  * such as a team without a keeper, or come from other features. They show only to a user who asks for the account's
@@ -23,11 +22,12 @@ import {
 import { teamName } from "../../../stores/store-name.ts";
 import { hasAllWrites } from "../../copies/custody/copy-status.ts";
 import { missedWriteFindings } from "../members/follow-up/missed-write-findings.ts";
-import { accountFindings, teamFindings } from "./account-findings.ts";
+import { accountFindings } from "./account-findings.ts";
 import type { AccountParts } from "./account-parts.ts";
 import type { OwnAccount } from "./own-account.ts";
 import { hasSecondDevice, silentKeepers } from "./sources/holders.ts";
 import { uninformedKeepers } from "./sources/uninformed-keepers.ts";
+import { teamFindings } from "./teams/team-findings.ts";
 import { enteringTeams } from "./teams/team-settings.ts";
 
 const ADD_KEEPER = reason`an admin can ${advice("add-keeper", "add a keeper")}`;
@@ -44,7 +44,7 @@ export function statusWarnings(parts: AccountParts): Reason[] {
   return [
     ...(whyClosed ? [whyClosed] : []),
     ...accountFindings(parts, { isAsked: true }),
-    ...(root && !whyEnded ? rootWarnings(parts, root) : []),
+    ...(root && !whyEnded ? accountStoreWarnings(parts, root) : []),
     // These name the lost writes and removed devices of a recent recovery, and are pointless once its account is gone.
     ...(root ? joiner.recoveryWarnings() : []),
     ...own.otherRoots().flatMap(withTeamName),
@@ -52,7 +52,7 @@ export function statusWarnings(parts: AccountParts): Reason[] {
 }
 
 /** `crowding` warns if the person has many devices. At their limit, a recovery could not add another one. */
-function rootWarnings(parts: AccountParts, account: Store): Reason[] {
+function accountStoreWarnings(parts: AccountParts, account: Store): Reason[] {
   const { own } = parts;
   return [
     ...uninformedKeepers(parts, account),
@@ -98,7 +98,7 @@ function teamWarnings(own: OwnAccount, root: Store): Reason[] {
     ...own.encryption.keepers.losses(root),
     ...fullKeepers(own, root),
     ...own.ports.retirements.crowding(root),
-    ...copyWarnings(own, root),
+    ...onlyCopyWarnings(own, root),
   ];
 }
 
@@ -137,10 +137,11 @@ export function cutCheckpointWarnings({ ports }: OwnAccount, root: Store): Reaso
 }
 
 /** Warns if neither a keeper nor a second device of the person has the team. */
-function copyWarnings(own: OwnAccount, root: Store): Reason[] {
+function onlyCopyWarnings(own: OwnAccount, root: Store): Reason[] {
   if (own.ports.membership.keepersOf(root).length > 0) return silentKeepers(own, root, ADD_KEEPER);
+  if (hasSecondDevice(own, root)) return [];
   // A user who has only made unencrypted stores has not asked for an account (it is *implicit*), or for a keeper.
-  if (hasSecondDevice(own, root) || (cipherOf(root) === undefined && own.isImplicit)) return [];
+  if (cipherOf(root) === undefined && own.isImplicit) return [];
 
   const link = advice("link-device", "link one");
   const remedy = own.devices.length > 1 ? reason`start another device of yours, or ${link}` : link;
@@ -164,20 +165,15 @@ export function howToGetKeeper(root: Store): Reason {
  */
 export async function absentFileWarnings({ ports }: OwnAccount, root: Store): Promise<Reason[]> {
   const team = teamName(root);
-  const { copyStatuses, parts } = await ports.custody.report(root);
+  const { copyStatuses, parts: stores } = await ports.custody.report(root);
   // Only an online keeper with all writes shows which files nobody has given it. Any other may just be behind.
   const keepers = copyStatuses.filter((each) => each.isKeeper && each.isOnline && hasAllWrites(each));
   if (keepers.length === 0) return [];
 
-  // For each keeper, this counts the files that neither it nor this device has. Files that are here do not count, even
-  // if a keeper has no room for them. `parts` are the root and its children.
-  const counts = keepers.map(({ key }) =>
-    parts.reduce(
-      (sum, part) => sum + part.absentFileCount - (part.heldAbsentCounts.get(bytesKey(key)) ?? 0),
-      0,
-    ),
-  );
-  const count = Math.min(...counts);
+  // Files that are on this device do not count, even if a keeper has no room for them.
+  const countLackedByBoth = (keeper: string): number =>
+    stores.reduce((sum, store) => sum + store.absentFileCount - (store.heldAbsentCounts.get(keeper) ?? 0), 0);
+  const count = Math.min(...keepers.map(({ key }) => countLackedByBoth(bytesKey(key))));
   if (count <= 0) return [];
   const text = reason`${team}: no keeper has confirmed ${counted(count, "file")} that this device lacks: start a device that has the content, or ask the keeper's operator, and delete only what is lost for good; see ${advice("list-files", "the list of files")}`;
   return [coded("files-not-kept", { team, count }, text)];

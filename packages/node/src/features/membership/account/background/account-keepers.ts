@@ -1,12 +1,11 @@
 /**
- * Keeps an *account*, the store that lists a person's teams and devices, on keepers. Then the recovery phrase can bring
- * it back after the loss of all devices (accounts.md). Service.
+ * Keeps an account on keepers. Then the recovery phrase can bring it back after the loss of all devices (accounts.md).
+ * Service.
  *
- * A keeper is a server that stores encrypted copies, usually for those who show a token. A new user has no token, so a
- * keeper also holds an account as the *guest* of a team that it holds. That team is the *host*. In the background, this
- * class offers the account to the keepers of its teams, and takes it from keepers that have none of its teams. It also
- * repeats its requests, which *renews* the guest. A keeper holds only two guests for each person, and prefers the one
- * renewed last.
+ * A keeper usually holds a store only for those who show a token. A new user has no token, so a keeper also holds an
+ * account as the *guest* of a team that it holds. That team is the *host*. In the background, this class offers the
+ * account to the keepers of its teams, and takes it from keepers that have none of its teams. It also repeats its
+ * requests, which *renews* the guest. A keeper holds only two guests for each person, and prefers the one renewed last.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, equalBytes, reasonOf, toHex, type PubKey, type Reason } from "@lattice/model";
@@ -29,7 +28,7 @@ export class AccountKeepers {
    * has an old copy that lacks this device. With an old copy, it accepts a request but does not renew the guest. So it
    * is asked again, until one request is made while it knows this device.
    */
-  readonly #refusing = new Set<string>();
+  readonly #keepersThatRefuse = new Set<string>();
   #whyRequestFailed: Reason | undefined;
 
   constructor(own: OwnAccount) {
@@ -62,7 +61,7 @@ export class AccountKeepers {
 
     // A request can succeed although the keeper goes on refusing this device's sessions.
     const needsRetry = (host: Host): boolean =>
-      this.#refusing.has(bytesKey(host.keeper.identity)) && this.#isRequestDue(root, host);
+      this.#keepersThatRefuse.has(bytesKey(host.keeper.identity)) && this.#isRequestDue(root, host);
     return failures.length === 0 && !this.#hosts().some(needsRetry);
   }
 
@@ -75,7 +74,7 @@ export class AccountKeepers {
   }
 
   noteRefusal(keeper: PubKey): void {
-    this.#refusing.add(bytesKey(keeper));
+    this.#keepersThatRefuse.add(bytesKey(keeper));
   }
 
   /**
@@ -121,7 +120,7 @@ export class AccountKeepers {
     if (!membership.isKeeper(root, identity)) return membership.keepersOf(root).length < KEEPERS_MAX;
 
     const requestedMs = inventory.setting(requestTimeSetting(root, host));
-    if (requestedMs === undefined || this.#refusing.has(bytesKey(identity))) return true;
+    if (requestedMs === undefined || this.#keepersThatRefuse.has(bytesKey(identity))) return true;
     // The clock may have been set back since the request.
     return Math.abs(clock.now() - Number(requestedMs)) >= GUEST_RENEWAL_MS;
   }
@@ -141,7 +140,7 @@ export class AccountKeepers {
     if (this.#hasAddressOf(root, host.keeper)) await askKeeper(root, choice, ports);
     else await encryption.keepers.name(root, choice);
 
-    if (knewThisDevice) this.#refusing.delete(bytesKey(identity));
+    if (knewThisDevice) this.#keepersThatRefuse.delete(bytesKey(identity));
     await ports.inventory.putSetting(requestTimeSetting(root, host), String(Math.floor(ports.clock.now())));
     // The request has only asked for a place. `tell` sends the writes, and if it fails, ordinary sync sends them later.
     await encryption.keepers.tell(root);
@@ -173,16 +172,14 @@ export class AccountKeepers {
     if (isNoneWanted && !isPlaceNeeded()) return;
 
     for (const keeper of unwanted) {
-      // The report says which holders have the whole account, and does not depend on `keeper`. Repeating it in each
-      // pass only makes it fresher. `refresh` first gives the keepers a moment to confirm recent writes.
+      // The keepers get a moment to confirm recent writes.
       await ports.custody.refresh(root);
       const { copyStatuses } = await ports.custody.report(root);
-      const hasReplacement = copyStatuses
-        .filter(
-          ({ key, isKeeper, verdict }) => isKeeper && verdict === "complete" && !equalBytes(key, keeper),
-        )
-        // If none is wanted, this only frees a place, so any other complete keeper will do.
-        .some(({ key }) => this.isWanted(key) || isNoneWanted);
+      const otherCompleteKeepers = copyStatuses.filter(
+        ({ key, isKeeper, verdict }) => isKeeper && verdict === "complete" && !equalBytes(key, keeper),
+      );
+      // If none is wanted, this only frees a place, so any other complete keeper will do.
+      const hasReplacement = otherCompleteKeepers.some(({ key }) => this.isWanted(key) || isNoneWanted);
       if (!hasReplacement) continue;
       await encryption.keepers.remove(root, keeper, { signal });
       return;

@@ -1,8 +1,7 @@
 /**
  * Runs the background work of a person's account, and lets commands wait for it (accounts.md). Service.
  *
- * An *account* is an encrypted store that lists one person's teams and devices. A *keeper* is a server that stores
- * encrypted copies. A *root* is a store without a parent: a team, or the account itself.
+ * A *root* is the top store of a team or of the account.
  *
  * Events of the node start three tasks. One writes to the account and its teams, one gives the account to keepers, and
  * one fetches the teams that this device lacks. A task that fails *pauses*, and then tries again. `run` ends such a
@@ -15,8 +14,8 @@ import type { Store } from "@lattice/kernel";
 import { Broadcast, LatticeError, withTimeout } from "@lattice/model";
 import type { NodeFeature } from "../../../../feature.ts";
 import { ACCOUNT_RETRY_MS_MIN } from "../../../../limits.ts";
-import type { Notes } from "../account-notes.ts";
 import type { AccountParts } from "../account-parts.ts";
+import type { Notes } from "../own/notes.ts";
 import { AutomaticWrites } from "./automatic-writes.ts";
 import { RetryingTask } from "./retrying-task.ts";
 

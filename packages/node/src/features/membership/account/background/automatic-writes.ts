@@ -1,10 +1,10 @@
 /**
  * What a device writes without a user's request, so that its account and its teams stay in step (accounts.md).
  *
- * An *account* is an encrypted store that lists one person's teams and devices. The device writes *consents* there:
- * signatures that let the person's other devices admit it to teams. It also writes a *listing* for each new team: a
- * note with a link, which it renews when the link is outdated. And it admits the other devices to the teams.
- * `AccountTasks` calls this class after every change, so each step first checks whether it is due.
+ * The device writes *consents* to the account: signatures that let the person's other devices admit it to teams. It
+ * also writes a *listing* for each new team: a note with a link, which it renews when the link is outdated. And it
+ * admits the other devices to the teams. `AccountTasks` calls this class after every change, so each step first checks
+ * whether it is due.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes } from "@lattice/model";
@@ -21,18 +21,16 @@ export class AutomaticWrites {
    * The person's name in the account at the last look. Only a change of it may replace the name that this node uses.
    * Otherwise the account's old name would undo a rename on this node that has not been written there yet.
    */
-  #personName: string | undefined;
+  #lastSeenPersonName: string | undefined;
 
   constructor(own: OwnAccount) {
     this.#own = own;
   }
 
-  /**
-   * To be called when the stores have opened, so that the name which the account has then does not count as a change.
-   */
+  /** Call this once the stores are open, so that the account's name at that time does not count as a change. */
   start(): void {
     const { root } = this.#own;
-    this.#personName = root && personNameIn(root);
+    this.#lastSeenPersonName = root && personNameIn(root);
   }
 
   /** Any store may close during an `await`, so the conditions are checked again for each team. */
@@ -74,12 +72,12 @@ export class AutomaticWrites {
     const { people } = this.#own.ports;
     const { phraseKey } = this.#own.notes;
     const name = personNameIn(root);
-    const isRenamed = name !== undefined && name !== this.#personName;
-    this.#personName = name;
+    const isRenamed = name !== undefined && name !== this.#lastSeenPersonName;
+    this.#lastSeenPersonName = name;
 
-    // `newcomer` is what this node tells a new team about itself. `phraseKey` is the public key of a phrase.
     const usedKey = people.phraseKey;
-    if (phraseKey && !(usedKey && equalBytes(usedKey, phraseKey))) await people.usePhrase(phraseKey);
+    const isInUse = phraseKey && usedKey && equalBytes(usedKey, phraseKey);
+    if (phraseKey && !isInUse) await people.usePhrase(phraseKey);
     if (isRenamed && name !== people.name) await people.useName(name);
   }
 
@@ -94,8 +92,7 @@ export class AutomaticWrites {
 
   /**
    * A device that was offline must hear which devices the account has removed before it admits any. A thief's device
-   * would hide those removals. So if the account has a *keeper*, a server with a copy, only a sync with a keeper
-   * counts.
+   * would hide those removals. So if the account has a keeper, only a sync with a keeper counts.
    */
   #knowsRemovals(root: Store): boolean {
     const { connector, membership } = this.#own.ports;

@@ -1,6 +1,5 @@
 /**
- * Admits the other devices of an account to its teams, as a background task (accounts.md). An *account* is an encrypted
- * store that lists one person's teams and devices.
+ * Admits the other devices of an account to its teams, as a background task (accounts.md).
  *
  * A key joins a person only with its own consent. So each device writes a *standing consent* for each other device into
  * the account. With the consent of Ann's phone, her laptop can admit the phone to any team as her device, even while
@@ -18,8 +17,8 @@ import { KeyKind, signStandingConsent, verifyStandingConsent } from "@lattice/sy
 import { isMigrated } from "../../people/migration/assert-migrated.ts";
 import { mayWriteUnasked } from "../../../secrecy/encryption/key-distributor.ts";
 import { isUnconfirmed } from "../../people/grants.ts";
-import { consentIn } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { consentIn } from "../own/notes.ts";
 import { otherDevices } from "../sources/holders.ts";
 
 /** Lets each other device of the account admit this one. */
@@ -59,13 +58,13 @@ export async function admitDevices(own: OwnAccount, team: Store): Promise<void> 
   }
 }
 
-/** Finds a device that is due, and whose valid consent names a device that this node's person has in the team. */
+/** Finds a device to admit whose valid consent names a device that this node's person has in the team. */
 function nextAdmission(
   own: OwnAccount,
   team: Store,
 ): { member: PubKey; consent: weaver.Consent } | undefined {
   const { system, author } = team;
-  for (const member of dueDevices(own, team))
+  for (const member of devicesToAdmit(own, team))
     for (const device of system.devicesOf(author)) {
       const signature = consentIn(own.notes, { from: member, to: device });
       if (signature === undefined) continue;
@@ -77,11 +76,8 @@ function nextAdmission(
   return undefined;
 }
 
-/**
- * The devices that this node should admit. One that the team has ever known is left out, because it may have been
- * removed.
- */
-function dueDevices(own: OwnAccount, team: Store): PubKey[] {
+/** A device that the team has ever known is left out, because it may have been removed. */
+function devicesToAdmit(own: OwnAccount, team: Store): PubKey[] {
   const { self } = own.ports;
   // A team of an earlier release admits further devices only with the phrase, until an admin's node has migrated it.
   if (!isMigrated(team)) return [];

@@ -41,15 +41,12 @@ export class DataMover implements NodeFeature {
   readonly #ports: DataMoverPorts;
   readonly #stopping = new AbortController();
   /** The stores for which `whenMoved` was called. Only the first call starts a move; after that, only changes do. */
-  readonly #asked = new WeakSet<Store>();
-  /** The latest move of each root that has not ended. These maps go by the `bytesKey` of a root's id. */
-  readonly #moves = new Map<string, { isQueued: boolean; readonly done: Promise<void> }>();
-  /** The roots to try again at the next tick. */
-  readonly #unfinished = new Map<string, StoreId>();
-  /** The roots whose files are being fetched. */
-  readonly #fetching = new Set<string>();
-  /** The data children that lack data of their root, by the `bytesKey` of their id. */
-  readonly #lacking = new Set<string>();
+  readonly #awaitedStores = new WeakSet<Store>();
+  /** The latest move of each root that has not ended. The collections here go by the `bytesKey` of a store's id. */
+  readonly #latestMoves = new Map<string, { isQueued: boolean; readonly done: Promise<void> }>();
+  readonly #rootsToRetry = new Map<string, StoreId>();
+  readonly #rootsFetchingFiles = new Set<string>();
+  readonly #childrenLackingData = new Set<string>();
 
   constructor(ports: DataMoverPorts) {
     this.#ports = ports;
@@ -57,12 +54,12 @@ export class DataMover implements NodeFeature {
 
   /** Waits for the move in this store's team, but never for other nodes, and never rejects. Undefined if none runs. */
   whenMoved(store: Store): Promise<void> | undefined {
-    const isFirst = !this.#asked.has(store);
-    if (!isFirst && this.#moves.size === 0) return undefined;
-    this.#asked.add(store);
+    const isFirst = !this.#awaitedStores.has(store);
+    if (!isFirst && this.#latestMoves.size === 0) return undefined;
+    this.#awaitedStores.add(store);
     const root = this.#ports.catalog.rootOf(store)?.row.id;
     if (root !== undefined && isFirst) this.#request(root);
-    return root && this.#moves.get(bytesKey(root))?.done;
+    return root && this.#latestMoves.get(bytesKey(root))?.done;
   }
 
   attach(store: Store): void {
@@ -84,11 +81,12 @@ export class DataMover implements NodeFeature {
   }
 
   onTick(): void {
-    for (const root of [...this.#unfinished.values()]) this.#request(root);
+    for (const root of [...this.#rootsToRetry.values()]) this.#request(root);
   }
 
   warnings(store: Store): Reason[] {
-    return this.#lacking.size > 0 && this.#lacking.has(bytesKey(store.id)) ? [UNMOVED] : [];
+    const lacking = this.#childrenLackingData;
+    return lacking.size > 0 && lacking.has(bytesKey(store.id)) ? [UNMOVED] : [];
   }
 
   /** The lasting problems that the store's status shows. For a root, that is the data which no move can copy. */
@@ -124,14 +122,14 @@ export class DataMover implements NodeFeature {
 
   async stop(): Promise<void> {
     this.#stopping.abort();
-    await Promise.all([...this.#moves.values()].map(({ done }) => done));
+    await Promise.all([...this.#latestMoves.values()].map(({ done }) => done));
   }
 
   /** The moves of one root never overlap. All requests that arrive during a move share one further move. */
   #request(root: StoreId): void {
     if (this.#stopping.signal.aborted || this.#teamWithData(root) === undefined) return;
     const key = bytesKey(root);
-    const latest = this.#moves.get(key);
+    const latest = this.#latestMoves.get(key);
     if (latest?.isQueued === true) return;
     const run = async (): Promise<void> => {
       await latest?.done;
@@ -140,12 +138,12 @@ export class DataMover implements NodeFeature {
         if (!this.#stopping.signal.aborted) this.#ports.logged("move the data of a root")(error);
         return false;
       });
-      if (isDone) this.#unfinished.delete(key);
-      else this.#unfinished.set(key, root);
-      if (this.#moves.get(key) === move) this.#moves.delete(key);
+      if (isDone) this.#rootsToRetry.delete(key);
+      else this.#rootsToRetry.set(key, root);
+      if (this.#latestMoves.get(key) === move) this.#latestMoves.delete(key);
     };
     const move = { isQueued: true, done: run() };
-    this.#moves.set(key, move);
+    this.#latestMoves.set(key, move);
   }
 
   /** Resolves with false if the move must be tried again, even if neither store changes. */
@@ -155,8 +153,8 @@ export class DataMover implements NodeFeature {
     const isDone = await this.#moveOwnShare(team);
     const { root, child } = team;
     if (!root.isOpen || !child.isOpen) return isDone;
-    if (hasUnmovedData(root, child)) this.#lacking.add(bytesKey(child.id));
-    else this.#lacking.delete(bytesKey(child.id));
+    if (hasUnmovedData(root, child)) this.#childrenLackingData.add(bytesKey(child.id));
+    else this.#childrenLackingData.delete(bytesKey(child.id));
     return isDone;
   }
 
@@ -175,25 +173,23 @@ export class DataMover implements NodeFeature {
     if (turn !== "now") return turn === "never";
     const outcome = await moveData(team, { files, signal: this.#stopping.signal });
     if (outcome === "lacks-files")
-      void this.#fetch(root).catch(this.#ports.logged("fetch the files of a root"));
+      void this.#fetchFilesAndRetry(root).catch(this.#ports.logged("fetch the files of a root"));
     return outcome === "done";
   }
 
-  /**
-   * Fetches the root's files, and then moves again. Calls do not wait for this, because a file's holder may be offline.
-   */
-  async #fetch(root: Store): Promise<void> {
+  /** Calls do not wait for this, because a file's holder may be offline. */
+  async #fetchFilesAndRetry(root: Store): Promise<void> {
     const key = bytesKey(root.id);
-    if (this.#fetching.has(key)) return;
+    if (this.#rootsFetchingFiles.has(key)) return;
     const { signal } = this.#stopping;
-    this.#fetching.add(key);
+    this.#rootsFetchingFiles.add(key);
     try {
       const lost = await fetchFiles(await this.#ports.files!.of(root), signal);
       if (lost.length === 0) this.#request(root.id);
     } catch (error) {
       if (!signal.aborted && root.isOpen) throw error;
     } finally {
-      this.#fetching.delete(key);
+      this.#rootsFetchingFiles.delete(key);
     }
   }
 

@@ -51,19 +51,19 @@ export async function moveData(team: TeamStores, options: MoveOptions): Promise<
   for (const store of [root, child]) await stateOf(store).readComplete(() => undefined, options);
   if (!isUsable(team)) return "blocked";
   // This first look only finds the files to prepare. The steps are read again after the last wait.
-  const foreseen = stepsOf(team, new MoveNotes(root, child));
+  const foreseen = writesToMove(team, new MoveNotes(root, child));
   if (foreseen.length === 0) return "done";
 
   const planMove = (await root.type.loadMove?.()) ?? repeatWrites;
   const files = root.type.files &&
     options.files && { source: await options.files.of(root), target: await options.files.of(child) };
-  const newHashes: NewHashes = files ? await carryFiles(files, foreseen, options.signal) : new Map();
+  const newHashes: NewHashes = files ? await copyFilesToChild(files, foreseen, options.signal) : new Map();
   // Without an encryption key, `submit` would wait, and the writes would not enter the log in one step.
   await whenKeyed(child);
   if (!isUsable(team) || options.signal.aborted) return "blocked";
 
   const notes = new MoveNotes(root, child);
-  const steps = stepsOf(team, notes);
+  const steps = writesToMove(team, notes);
   // A file that the root no longer shows is not needed.
   const shown = new Set(files?.source.referenced().map(({ hash }) => bytesKey(hash)));
   const lacksFile = ({ kind, payload }: Step): boolean =>
@@ -92,7 +92,7 @@ function isUsable({ root, child }: TeamStores): boolean {
 }
 
 /** The writes of the root that this node has to look at, in the order of their ids. */
-function stepsOf(team: TeamStores, notes: MoveNotes): Step[] {
+function writesToMove(team: TeamStores, notes: MoveNotes): Step[] {
   const { root } = team;
   const merges = root.type.loadMove !== undefined;
   const cut = cutWritesOf(root);
@@ -108,9 +108,8 @@ function stepsOf(team: TeamStores, notes: MoveNotes): Step[] {
     if (kind === undefined) return [];
     const { intention } = root.history.local.get(id)!;
     const payload = kind === "cut" ? cutPayloadOf(root, intention) : payloadOf(root, intention);
-    return payload !== undefined && mayMove(team, { ...intention, payload })
-      ? [{ write, kind, payload, schema: merges ? undefined : schemaOfWrite(intention) }]
-      : [];
+    if (payload === undefined || !mayMove(team, { ...intention, payload })) return [];
+    return [{ write, kind, payload, schema: merges ? undefined : schemaOfWrite(intention) }];
   });
   return steps.sort((a, b) => compareBytes(a.write.id, b.write.id));
 }
@@ -136,7 +135,7 @@ function mayMove({ child }: TeamStores, op: Intention & { readonly payload: obje
 }
 
 /** Copies the steps' files into the child, as far as this node has them. Returns their hashes in the child. */
-async function carryFiles(
+async function copyFilesToChild(
   files: { readonly source: StoreFiles; readonly target: StoreFiles },
   steps: readonly Step[],
   signal: AbortSignal,
@@ -200,7 +199,8 @@ async function writeMove(
     const copy = rewrite(payload);
     writing.push(schema === undefined ? child.submit(copy) : child.submitCopy(copy, schema));
     // `submit` has added the write to the log, unless it has failed. Then no note may say that the data has moved.
-    if (local.ownTip().seq === seq) return void (await Promise.all(writing));
+    const hasFailed = local.ownTip().seq === seq;
+    if (hasFailed) return void (await Promise.all(writing));
     // The repairs come first, so this is the first copy. The note names it, to tell copies from users' writes.
     if (at === repairs.length) firstCopy = local.ownTip().id;
   }

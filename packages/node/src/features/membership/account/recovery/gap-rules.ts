@@ -2,8 +2,8 @@
  * Decides what the recovery phrase and a keeper would not bring back after the loss of every device (accounts.md). Each
  * such thing is a *gap*. Core; `recoveryGaps` gathers the facts.
  *
- * A *keeper* is a server that stores encrypted copies. A team has no gap if a new device could enter it with the
- * phrase, and a keeper has confirmed all of it. The same holds for the account's own root store, which lists the teams.
+ * A team has no gap if a new device could enter it with the phrase, and a keeper has confirmed all of it. The same
+ * holds for the account's own root store, which lists the teams.
  */
 import { advice, coded, codeIn, reason, type Hash, type Reason } from "@lattice/model";
 import type { ProblemCode } from "@lattice/model/errors";

@@ -1,9 +1,8 @@
 /**
  * Decides how a device gets into its account with the recovery phrase (accounts.md). Core; `recover` drives it.
  *
- * An *account* is an encrypted store that lists one person's teams and devices. The phrase determines which store that
- * is, but not where it is. So the device must know whom to ask: another device, or a *keeper*, a server that stores
- * encrypted copies.
+ * The phrase determines which store the account is, but not where it is. So the device must know whom to ask: another
+ * device or a keeper.
  */
 import type { LatticeError } from "@lattice/model";
 

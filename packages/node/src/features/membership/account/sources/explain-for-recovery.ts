@@ -3,9 +3,8 @@ import { advice, coded, codeIn, LatticeError, reason, reasonOf } from "@lattice/
 /**
  * Rethrows the error of a join in words that fit a recovery. Core.
  *
- * A recovery joins the account's store with the phrase, at a device or a *keeper* (a server with encrypted copies). A
- * join words its errors for a user with an invite. `isPhraseRight` says that this node knows the phrase to be its
- * user's.
+ * A recovery joins the account's store with the phrase, at a device or a keeper. A join words its errors for a user
+ * with an invite. `isPhraseRight` says that this node knows the phrase to be its user's.
  */
 export function explainForRecovery(cause: unknown, { isPhraseRight = false } = {}): never {
   const problem = codeIn(reasonOf(cause))?.code;

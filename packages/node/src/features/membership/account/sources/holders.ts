@@ -1,10 +1,10 @@
 /**
- * Says which keepers and other devices could bring an account or a team back after the loss of this device. A *keeper*
- * is a server that stores encrypted copies. A *root* is the top store of a team or an account.
+ * Says which keepers and other devices could bring an account or a team back after the loss of this device. A *root* is
+ * the top store of a team or an account.
  *
- * Such a *holder* confirms what it has with signed *receipts*, which the feature `custody` sums up as a `CopyStatus`.
- * An account is stricter than that: a holder no longer counts once it is *silent*, without a sign for
- * `HOLDER_SILENT_DAYS`.
+ * A *holder*, a keeper or device with a copy, confirms what it has with signed *receipts*, which the feature `custody`
+ * sums up as a `CopyStatus`. An account is stricter than that: a holder no longer counts once it is *silent*, without a
+ * sign for `HOLDER_SILENT_DAYS`.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, bytesKey, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";
@@ -104,10 +104,11 @@ async function completeHolders(
   const { custody, repairs } = own.ports;
   if (among.length === 0) return [];
   const candidates = new Set(among.map((key) => bytesKey(key)));
-  const counts = ({ key }: CopyStatus): boolean => candidates.has(bytesKey(key)) && !isSilent(own, root, key);
+  const isLiveCandidate = ({ key }: CopyStatus): boolean =>
+    candidates.has(bytesKey(key)) && !isSilent(own, root, key);
   // The root may close during any wait here. Nobody counts as its holder then.
   const copyStatuses = async (): Promise<CopyStatus[]> =>
-    root.isOpen ? (await custody.report(root)).copyStatuses.filter(counts) : [];
+    root.isOpen ? (await custody.report(root)).copyStatuses.filter(isLiveCandidate) : [];
   const isComplete = ({ verdict }: CopyStatus): boolean => verdict === "complete";
   const mayLackOnlyFiles = (copyStatus: CopyStatus): boolean =>
     copyStatus.isOnline && hasAllWrites(copyStatus);

@@ -1,9 +1,6 @@
 /**
  * Chooses the peers that a device asks for its account or for a team, and their order. These peers are its *sources*.
  * Core; whom-to-ask.ts gathers the facts.
- *
- * An *account* is an encrypted store that lists one person's teams and devices. A *keeper* is a server that stores
- * encrypted copies.
  */
 import { bytesKey, equalBytes } from "@lattice/model";
 import type { StoreLink } from "@lattice/systemstore";

@@ -1,6 +1,5 @@
 /**
- * Finds the keepers at which a recovery would silently bring back an old state (accounts.md). A *keeper* is a server
- * that stores encrypted copies. An *account* is an encrypted store that lists one person's teams and devices.
+ * Finds the keepers at which a recovery would silently bring back an old state (accounts.md).
  *
  * A user may recover at any keeper of their account, and an app always asks the same one. That keeper may be behind, as
  * long as it leads to the others. Say keeper A is down while Ann's account adds keeper B. Then A is *uninformed*: a

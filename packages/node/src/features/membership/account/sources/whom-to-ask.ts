@@ -1,9 +1,6 @@
 /**
  * Finds the keepers and devices from which a device can get its account and its teams. Driver of order-sources.ts.
  *
- * An *account* is an encrypted store that lists one person's teams and devices. A *keeper* is a server that stores
- * encrypted copies.
- *
  * A join asks the peers that a link names. A recovery has no link to the account, and the account's links to its teams
  * may be old. So the callers build a link from these *sources*.
  */

@@ -1,7 +1,6 @@
 /**
- * Chooses the address of a keeper that the status of an account shows. A *keeper* is a server that stores encrypted
- * copies. A recovery needs its address beside the phrase, so users copy it by hand. It should therefore be short, and
- * work from as many places as possible.
+ * Chooses the address of a keeper that the status of an account shows. A recovery needs that address beside the phrase,
+ * so users copy it by hand. It should therefore be short, and work from as many places as possible.
  */
 import { parseBrowserEndpoint, parseEndpoint, scopeOf, SCOPES } from "@lattice/net";
 import { KEEPER_PORT } from "../../../../limits.ts";

@@ -4,6 +4,7 @@
  */
 import { Turns } from "../../../../turns.ts";
 import type { AccountTasks } from "../background/account-tasks.ts";
+import { discardAccount } from "../own/discard-account.ts";
 
 const TURN = "first team";
 
@@ -23,25 +24,24 @@ export class AccountRollback {
     // The account was there before this call, or a move is bringing one. So there is nothing to roll back.
     if (own.entry !== undefined || own.isMoving) return await create();
     return await this.#turns.take(TURN, async () => {
-      // `requestCount` counts the calls that have asked for an account, and `create` will be the next. A higher count
-      // later shows that another call uses the account too.
-      const requestCount = own.requestCount + 1;
+      // `create` asks for the account once. A higher count later shows that another call uses it too.
+      const countIfAlone = own.requestCount + 1;
       try {
         return await create();
       } catch (error) {
         // The caller needs the first error, so that of the rollback is dropped. An empty account that stays does not
         // block another.
-        await this.#rollBack(requestCount).catch(() => undefined);
+        await this.#rollBack(countIfAlone).catch(() => undefined);
         throw error;
       }
     });
   }
 
   /** The account stays if anything else has asked for it since, such as a join or a link for another device. */
-  async #rollBack(requestCount: number): Promise<void> {
+  async #rollBack(countIfAlone: number): Promise<void> {
     const { own } = this.#tasks.parts;
     await own.inTurn(async () => {
-      if (own.requestCount === requestCount && own.isUnused) await own.discard();
+      if (own.requestCount === countIfAlone && own.isUnused) await discardAccount(own);
     });
     this.#tasks.noteChange();
   }

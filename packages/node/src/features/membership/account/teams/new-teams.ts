@@ -43,7 +43,6 @@ export interface NewAccountRoot extends NewRootFields {
 export interface NewAccountTeam extends NewRootFields {
   /** How long the team's data keeps its history. Default: 30 days, or all of it if the type cannot have a window. */
   readonly windowMs?: number | undefined;
-  /** The *keeper* to give the team to: a server that stores its encrypted writes. */
   readonly keeper?: KeeperChoice | undefined;
   /** The recovery phrase of a person who has one, but no account yet. */
   readonly phrase?: string | undefined;
@@ -78,7 +77,7 @@ export class NewTeams {
     const child = { name: dataChildName(type), type, windowMs };
     const entry = await this.#withFreeName(team, async () => {
       await prepareForNewTeam(this.#tasks, phrase);
-      return await this.#foundForAccount({ name, type, child, fill, keeper });
+      return await this.#createAndMarkForListing({ name, type, child, fill, keeper });
     });
     await this.#tasks.settle(entry.store);
     return entry;
@@ -97,7 +96,7 @@ export class NewTeams {
     const team = { name, type, isEncrypted, fill, keeper: undefined };
     const entry = await this.#withFreeName(root, async () =>
       (await prepareForNewRoot(this.#tasks))
-        ? this.#foundForAccount(team)
+        ? this.#createAndMarkForListing(team)
         : own.encryption.founder.create(team),
     );
     await this.#tasks.writes.run();
@@ -117,7 +116,7 @@ export class NewTeams {
     });
   }
 
-  #foundForAccount(team: NewTeam): Promise<Entry> {
+  #createAndMarkForListing(team: NewTeam): Promise<Entry> {
     const own = this.#own;
     // A team that is marked as *entering* is listed in the account by a background task. The mark is saved while the
     // team is a hidden *draft*, before it is complete. So no crash leaves a team that the account never lists.

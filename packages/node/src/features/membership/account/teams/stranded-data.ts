@@ -44,10 +44,9 @@ async function strandedFiles({ ports }: OwnAccount, { store, path }: OpenPart): 
 
   // `holdings.copies` leaves out the person's other devices if they may have been removed too. Two removed devices
   // would otherwise each rely on the other's copy.
-  const counting = ports.holdings.copies(store);
-  const holders = files.copies.storeHolders().filter((key) => counting.has(bytesKey(key)));
-  // These are the files whose last copy may be on this device.
-  const entrusted = await files.entrusted();
-  const stranded = entrusted.filter(({ file }) => files.copies.holdersOf(file, holders).length === 0);
+  const trustedCopies = ports.holdings.copies(store);
+  const holders = files.copies.storeHolders().filter((key) => trustedCopies.has(bytesKey(key)));
+  const mayBeLastCopies = await files.entrusted();
+  const stranded = mayBeLastCopies.filter(({ file }) => files.copies.holdersOf(file, holders).length === 0);
   return stranded.length === 0 ? [] : [{ path, kind: "files", files: stranded }];
 }

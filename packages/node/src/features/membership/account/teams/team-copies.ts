@@ -3,12 +3,10 @@
  * or joined it, and this one has not fetched it yet, or cannot.
  */
 import type { Store } from "@lattice/kernel";
-import type { ListedTeam } from "../account-notes.ts";
 import type { OwnAccount } from "../own-account.ts";
+import type { ListedTeam } from "../own/notes.ts";
 
-/**
- * The teams that the person is in, and of which this device has no usable copy. A team is *gone* if they have left it.
- */
+/** A team that the person has left is *gone*, and so not missing. */
 export function missingTeams(own: OwnAccount): ListedTeam[] {
   return [...own.notes.teams.values()].filter(
     (team) => !team.isGone && usableCopyOf(own, team) === undefined,

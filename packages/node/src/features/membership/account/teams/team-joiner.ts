@@ -1,8 +1,8 @@
 /**
  * Brings the teams that an account lists to a device that lacks them (accounts.md). Service.
  *
- * A *listing* is the account's note of a team. It has a link to some members, and to the team's *keepers*, the servers
- * that store it. Both ways join through those links:
+ * A *listing* is the account's note of a team. It has a link to some members, and to the team's keepers. Both ways join
+ * through those links:
  *
  *   fetchAll   runs in the background. It succeeds once another device of the person has admitted this one to the team.
  *   enterAll   runs when the user has given the recovery phrase, with which this device admits itself.
@@ -15,10 +15,10 @@ import { awaitsFirstSync } from "../../../../stores/store-catalog.ts";
 import { Turns } from "../../../../turns.ts";
 import { startJoin, type JoinChoices } from "../../joining/joining.ts";
 import { isFormerMemberRefusal } from "../../joining/refusals.ts";
-import { linksTo, type ListedTeam } from "../account-notes.ts";
 import { lastStepOf } from "../last-step.ts";
 import { phrasesToJoinWith } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";
+import { type ListedTeam, linksTo } from "../own/notes.ts";
 import { sourcesOfTeam } from "../sources/whom-to-ask.ts";
 import { listTeam } from "./team-listing.ts";
 import {
@@ -43,8 +43,8 @@ export class TeamJoiner {
   readonly #own: OwnAccount;
   /** Only one attempt runs for a team at a time. */
   readonly #turns = new Turns();
-  /** Why the last attempt has failed, by the `bytesKey` of a genesis hash. */
-  readonly #failures = new Map<string, Reason>();
+  /** By the `bytesKey` of a genesis hash. */
+  readonly #lastFailureByTeam = new Map<string, Reason>();
   #runningRecoveryCount = 0;
   #lastRecovery: { readonly lines: readonly Reason[]; readonly untilMs: number } | undefined;
 
@@ -55,13 +55,13 @@ export class TeamJoiner {
   /** Why this node's copy of a team is not open, or else why the last attempt to get one has failed. */
   whyMissing({ genesisHash }: ListedTeam): Reason | undefined {
     const problem = this.#own.ports.catalog.byGenesis(genesisHash)?.problem;
-    return problem || this.#failures.get(bytesKey(genesisHash));
+    return problem || this.#lastFailureByTeam.get(bytesKey(genesisHash));
   }
 
   /** Whether this device has left a team that is on the account's list, and the members refuse to take it back. */
   isLeftBehind({ genesisHash, isGone }: ListedTeam): boolean {
     const hasLeft = absenceFrom(this.#own.ports.inventory, genesisHash) === "left";
-    return hasLeft && !isGone && this.#failures.get(bytesKey(genesisHash)) === NOT_ADMITTED;
+    return hasLeft && !isGone && this.#lastFailureByTeam.get(bytesKey(genesisHash)) === NOT_ADMITTED;
   }
 
   /** A recovery enters all teams itself, so `fetchAll` fetches nothing while it runs. */
@@ -138,7 +138,7 @@ export class TeamJoiner {
     if (!this.#isFetchDue(team)) return;
     // `isNewToStore` says that this device has no earlier writes in the team to wait for.
     const choices = { isNewToStore: this.#hasNeverHad(team), signal };
-    await this.#joinByLinks(team, choices).catch(() => this.#askBack(team, signal));
+    await this.#joinByLinks(team, choices).catch(() => this.#repeatReadmissionRequest(team, signal));
   }
 
   /**
@@ -146,7 +146,7 @@ export class TeamJoiner {
    * may be reachable now. A failure is not thrown: `whyMissing` keeps the error of the links, and the caller tries
    * again.
    */
-  async #askBack({ genesisHash }: ListedTeam, signal: AbortSignal): Promise<void> {
+  async #repeatReadmissionRequest({ genesisHash }: ListedTeam, signal: AbortSignal): Promise<void> {
     const { ports } = this.#own;
     const invite = keptInvite(ports.inventory, genesisHash);
     if (invite === undefined || signal.aborted) return;
@@ -155,7 +155,7 @@ export class TeamJoiner {
       // that has never heard of this device from admitting it as a second person.
       const choices = { sparesInvite: true, isNewToStore: false, signal };
       const { entry } = await lastStepOf(startJoin(invite, choices, ports));
-      this.#failures.delete(bytesKey(genesisHash));
+      this.#lastFailureByTeam.delete(bytesKey(genesisHash));
       await ports.adoption.adoptChildren(entry!.store!);
     } catch (error) {
       // The user may have given a new invite meanwhile, which must stay.
@@ -190,24 +190,24 @@ export class TeamJoiner {
     const own = this.#own;
     const sync = (root: Store): Promise<boolean> =>
       own.ports.custody.catchUp(root, choices.signal ?? new AbortController().signal);
-    const earlier = own.storeOf(team.genesisHash);
+    const copyBeforeSync = own.storeOf(team.genesisHash);
     // This sync may be the first to show that the team has removed this device.
-    if (earlier !== undefined && this.#isMemberWithKeys(earlier)) await sync(earlier);
+    if (copyBeforeSync !== undefined && this.#isMemberWithKeys(copyBeforeSync)) await sync(copyBeforeSync);
     const copy = own.storeOf(team.genesisHash);
-    const isIn = copy !== undefined && this.#isMemberWithKeys(copy);
+    const isMember = copy !== undefined && this.#isMemberWithKeys(copy);
     // This device's own copy agrees with the note that the person has left.
-    if (copy !== undefined && team.isGone && !isIn) return;
+    if (copy !== undefined && team.isGone && !isMember) return;
 
     const losses: Reason[] = [];
     const onLoss = (loss: Reason): void => {
       losses.push(loss);
       choices.onLoss?.(loss);
     };
-    const root = isIn ? copy : await this.#joinWithAnyPhrase(team, { ...choices, onLoss });
+    const root = isMember ? copy : await this.#joinWithAnyPhrase(team, { ...choices, onLoss });
     // A keeper that reports lost writes may have lost a change of this person's role too, so it cannot confirm that
     // role.
     if (losses.length > 0) await noteLossyKeeper(own.ports.inventory, team.genesisHash);
-    if (!isIn) await sync(root);
+    if (!isMember) await sync(root);
     // The account says that the person has left, but they are in the team, so it goes back on the list. A listing does
     // that only if it names a device to admit. So this one names this node, which is admitted already.
     if (team.isGone && own.writableRoot && own.isActive(root)) await listTeam(own, root, [own.ports.self]);
@@ -234,13 +234,13 @@ export class TeamJoiner {
         errors.push(error);
       }
     }
-    const ofFormerMember = errors.find(isFormerMemberRefusal);
+    const formerMemberRefusal = errors.find(isFormerMemberRefusal);
     const { inventory } = this.#own.ports;
     // The team gives this answer only to a phrase, which the device does not keep. It cannot ask again, so it saves the
     // answer.
-    if (ofFormerMember !== undefined && !team.isGone && !isPersonOut(inventory, team.genesisHash))
+    if (formerMemberRefusal !== undefined && !team.isGone && !isPersonOut(inventory, team.genesisHash))
       await setAbsence(inventory, team.genesisHash, "refused");
-    throw ofFormerMember ?? errors[0];
+    throw formerMemberRefusal ?? errors[0];
   }
 
   /** Tries the team's links from the best to the worst. If all fail, it throws the error of the best. */
@@ -254,7 +254,7 @@ export class TeamJoiner {
         // A person can have only so many devices, so a join with the phrase may remove an unused one.
         // `keepsUnusedDevices` prevents that: a recovery does it afterwards, in all teams together.
         const { entry } = await lastStepOf(startJoin(token, { ...choices, keepsUnusedDevices: true }, ports));
-        this.#failures.delete(bytesKey(team.genesisHash));
+        this.#lastFailureByTeam.delete(bytesKey(team.genesisHash));
         // A join brings only the root, and a team's data is in a child.
         await ports.adoption.adoptChildren(entry!.store!);
         return entry!.store!;
@@ -269,7 +269,7 @@ export class TeamJoiner {
     const isNotAdmitted =
       choices.phrase === undefined && LatticeError.from(error).code === "permission-denied";
     const why = isNotAdmitted ? NOT_ADMITTED : whyNotEntered(error);
-    this.#failures.set(bytesKey(team.genesisHash), why);
+    this.#lastFailureByTeam.set(bytesKey(team.genesisHash), why);
     throw error;
   }
 }

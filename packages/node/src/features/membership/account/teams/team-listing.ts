@@ -2,8 +2,8 @@
  * Writes a *listing* into an account: a note with the name of a team and a link to it (accounts.md). The person's other
  * devices find the team through it, and so does a recovery with the phrase.
  *
- * The link names some members, and the team's *keepers*: the servers that store its encrypted writes. It also has the
- * hashes of the team's latest changes of members. A recovery refuses a peer whose copy lacks one of those.
+ * The link names some members, and the team's keepers. It also has the hashes of the team's latest changes of members.
+ * A recovery refuses a peer whose copy lacks one of those.
  *
  * Say Ann removes her stolen phone from a team, and later recovers on a new laptop. The phone could offer the laptop a
  * copy from before the removal, but the link's hashes expose that. So a listing is renewed after each removal, and
@@ -24,9 +24,8 @@ import type { OwnAccount } from "../own-account.ts";
  */
 export async function listTeam(own: OwnAccount, root: Store, devices: readonly PubKey[]): Promise<void> {
   const { people } = own.ports;
-  // `addPhraseTo` gives the phrase a *recovery key* in the team, through which it can admit a new device.
-  // `people.phraseKey` is the public key of the phrase that this node uses. A renewal has no `devices`, and adds no
-  // phrase. If the team refuses the phrase, it is listed anyway, and the account's status warns of that.
+  // A listing without `devices` only renews the link, and adds no phrase. If the team refuses the phrase, it is listed
+  // anyway, and the account's status warns of that.
   if (devices.length > 0 && shouldAddPhrase(root, people.phraseKey)) await people.addPhraseTo(root);
   const listing = {
     link: linkTo(own, root),

@@ -3,7 +3,7 @@
  *
  *   - which it is creating or joining,
  *   - which its person is out of, and the invites with which it has asked to come back,
- *   - which it has recovered from a *keeper*, a server that stores teams, that had lost writes.
+ *   - which it has recovered from a keeper that had lost writes.
  *
  * Unlike the account's notes, these settings are not shared with other devices. A setting without a value is stored as
  * an empty text. Each team is named by its genesis hash.

@@ -3,9 +3,8 @@
  *
  * A recovery can take a team from another device of the person, or from a backup. Say Ann has removed Ben, whose laptop
  * never hears of it. Ben recovers on a phone from that laptop, and the phone shows him as a member. So the role is
- * *unconfirmed* until this device has synced with a peer that would know: a device of another person, or a *keeper*, a
- * server that stores the team. If the recovery came from a keeper that was restored from a backup, only another
- * person's device counts.
+ * *unconfirmed* until this device has synced with a peer that would know: a device of another person, or a keeper. If
+ * the recovery came from a keeper that was restored from a backup, only another person's device counts.
  */
 import type { Store } from "@lattice/kernel";
 import { compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
