@@ -29,6 +29,7 @@ const NODE_FLOORS: Floors = [
 
   // Features that bring a whole team to a node.
   ["features/membership/joining", "features/history/copy", "features/secrecy/circles"],
+  ["features/membership/admitting"],
   ["features/secrecy/encryption", "features/history/backup"],
 
   // Features that depend on who is a member.

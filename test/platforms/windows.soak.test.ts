@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { bundle } from "../../scripts/bundle/bundle.ts";
 import { answersOf } from "../docs/console-blocks.ts";
-import { expectShown, sessions, startInNewDirectory } from "../docs/readme-sessions.ts";
+import { expectShown, sessions, startInNewDirectory } from "../docs/readme/readme-sessions.ts";
 import { RunningProgram } from "../docs/running-program.ts";
 import { freePort } from "../harness/free-port.ts";
 import { suiteDirectory, temporaryDirectory } from "../harness/temporary-directory.ts";

@@ -25,7 +25,7 @@ export {
   type Secrets,
   type StoreRow,
 } from "./stores/inventory.ts";
-export { knowsInvite, whyInviteAdmitsNobody } from "./features/membership/joining/invite-uses.ts";
+export { knowsInvite, whyInviteAdmitsNobody } from "./features/membership/admitting/invite-uses.ts";
 export { genesisOfInvite } from "./features/membership/joining/join-method.ts";
 export type { MadeInvite } from "./features/membership/people/invite-types.ts";
 export { FetchProgress } from "./features/membership/joining/fetch-progress.ts";

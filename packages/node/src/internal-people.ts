@@ -1,6 +1,6 @@
 /** The parts that the simulation of people runs without a node. This entry is not published and promises nothing. */
-export { grantJoin } from "./features/membership/joining/grant-join.ts";
-export { InviteRateLimiter } from "./features/membership/joining/invite-rate-limiter.ts";
+export { grantJoin } from "./features/membership/admitting/grant-join.ts";
+export { InviteRateLimiter } from "./features/membership/admitting/invite-rate-limiter.ts";
 export { ChildCuts, type ChildCutsOptions } from "./features/membership/members/child-cuts.ts";
 export { RoleChanges, type RoleChangesOptions } from "./features/membership/members/role-changes.ts";
 export type { RoleRequest } from "./features/membership/members/role-steps.ts";

@@ -8,7 +8,7 @@
 import type { ClockRepair } from "../features/health/clocks/clock-repair.ts";
 import type { Pruning } from "../features/history/pruning/pruning.ts";
 import type { Account } from "../features/membership/account/account.ts";
-import type { Admissions } from "../features/membership/joining/admissions.ts";
+import type { Admissions } from "../features/membership/admitting/admissions.ts";
 import type { Encryption } from "../features/secrecy/encryption/encryption.ts";
 
 interface LaterParts {

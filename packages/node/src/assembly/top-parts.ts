@@ -1,6 +1,6 @@
 /** The last step of `assembleNode`. It makes the highest features: encryption with its keepers, joining, and the account. */
 import { Account } from "../features/membership/account/account.ts";
-import { Admissions } from "../features/membership/joining/admissions.ts";
+import { Admissions } from "../features/membership/admitting/admissions.ts";
 import type { JoinPorts } from "../features/membership/joining/joining.ts";
 import { SoleKeys } from "../features/membership/lockout/sole-keys.ts";
 import { Encryption } from "../features/secrecy/encryption/encryption.ts";

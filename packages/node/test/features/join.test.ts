@@ -24,7 +24,7 @@ import {
   share,
 } from "../../../../test/harness/nodes/steps.ts";
 import { inviteCredentials } from "../../src/features/membership/joining/credentials.ts";
-import { InviteRateLimiter } from "../../src/features/membership/joining/invite-rate-limiter.ts";
+import { InviteRateLimiter } from "../../src/features/membership/admitting/invite-rate-limiter.ts";
 import { type Node } from "../../src/index.ts";
 import { FakeClock } from "@lattice/testkit";
 

@@ -112,7 +112,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     world: "year",
     about: "a former member is told nothing that helps",
-    file: "packages/node/src/features/membership/joining/refusals.ts",
+    file: "packages/node/src/features/membership/admitting/refusals.ts",
     find: 'advice("ask-readmission", "ask an admin to readmit you")',
     replace: 'advice("list-members", "ask an admin to readmit you")',
   },

@@ -9,7 +9,7 @@ import type { Startup } from "../../../stores/startup.ts";
 import type { StoreFactory } from "../lifecycle/store-factory.ts";
 import type { Custody } from "../../copies/custody/custody.ts";
 import type { CopyGuard } from "../../copies/custody/copy-guard.ts";
-import type { Admissions } from "../joining/admissions.ts";
+import type { Admissions } from "../admitting/admissions.ts";
 import type { JoinPorts } from "../joining/joining.ts";
 import type { AskPorts } from "../../secrecy/keepers/ask-keeper.ts";
 import type { Lifecycle } from "../lifecycle/lifecycle.ts";

@@ -18,7 +18,7 @@ import { requestAdmission, type AskOptions, type Contacts, type Credentials } fr
 import { inviteCredentials, phraseCredentials } from "./credentials.ts";
 import { followLink, otherMembers } from "./follow-link.ts";
 import type { JoinMethod, Link, Recovering } from "./join-method.ts";
-import { isKeeperMissingData } from "./refusals.ts";
+import { isKeeperMissingData } from "../admitting/refusals.ts";
 
 /** The node that wants to join. */
 export interface Asker extends Pick<AskOptions, "self" | "clock" | "signal" | "sparesInvite" | "hasBackup"> {

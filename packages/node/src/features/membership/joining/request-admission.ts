@@ -29,7 +29,7 @@ import { requestJoin, JOIN_PROTOCOL, type JoinGrant, type JoinRequestOptions } f
 import type { InviteToken } from "@lattice/systemstore";
 import type { Dialler, Named } from "../../../reach/dialler.ts";
 import { INVITER_HEAD_START_MS } from "../../../reach/limits.ts";
-import { explainRefusal, isKeeperMissingData, isFormerMemberRefusal } from "./refusals.ts";
+import { explainRefusal, isKeeperMissingData, isFormerMemberRefusal } from "../admitting/refusals.ts";
 
 export interface AskOptions {
   readonly self: PubKey;

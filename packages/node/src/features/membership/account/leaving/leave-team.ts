@@ -9,7 +9,7 @@ import type { Store } from "@lattice/kernel";
 import { usedCirclesOf } from "@lattice/keyring";
 import { advice, coded, LatticeError, reason, type Hash, type PubKey, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";
-import { isFormerMemberRefusal } from "../../joining/refusals.ts";
+import { isFormerMemberRefusal } from "../../admitting/refusals.ts";
 import { includesBytes } from "../../members/key-checks.ts";
 import { strandedCircles } from "../../members/preview/stranded-circles.ts";
 import { presentKeys } from "../../people/grants.ts";

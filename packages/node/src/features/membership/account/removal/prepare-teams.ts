@@ -6,7 +6,7 @@
  * because only a member can remove a device there.
  */
 import { advice, assert, coded, codeIn, LatticeError, reason, reasonOf, type Reason } from "@lattice/model";
-import { isFormerMemberRefusal } from "../../joining/refusals.ts";
+import { isFormerMemberRefusal } from "../../admitting/refusals.ts";
 import { RoleChanges } from "../../members/role-changes.ts";
 import type { OwnAccount } from "../own-account.ts";
 import type { RemovalPlan, RemovalRequest, PreparedTeams, RemovalParts } from "./removal-plan.ts";

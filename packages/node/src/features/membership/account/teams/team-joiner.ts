@@ -14,7 +14,7 @@ import { RETIRED_NOTICE_MS } from "../../../../limits.ts";
 import { awaitsFirstSync } from "../../../../stores/store-catalog.ts";
 import { Turns } from "../../../../turns.ts";
 import { startJoin, type JoinChoices } from "../../joining/joining.ts";
-import { isFormerMemberRefusal } from "../../joining/refusals.ts";
+import { isFormerMemberRefusal } from "../../admitting/refusals.ts";
 import { lastStepOf } from "../last-step.ts";
 import { phrasesToJoinWith } from "../move/former-phrases.ts";
 import type { OwnAccount } from "../own-account.ts";

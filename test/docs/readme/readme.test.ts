@@ -1,7 +1,7 @@
 /** Runs the sessions of the README and of docs/use/data.md as scripts, which print only the answers. */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { answersOf, screenOf } from "./console-blocks.ts";
+import { answersOf, screenOf } from "../console-blocks.ts";
 import {
   DOCUMENTS,
   expectShown,
@@ -25,7 +25,7 @@ it.each(sessions)("$file, line $line shows the actual output", async (written) =
 });
 
 it("the README's picture shows its sessions", () => {
-  const picture = readFileSync(new URL("../../docs/images/two-devices.svg", import.meta.url), "utf8");
+  const picture = readFileSync(new URL("../../../docs/images/two-devices.svg", import.meta.url), "utf8");
   const lines = Array.from(picture.matchAll(/<text x="16".*/g), ([line]) =>
     line.replaceAll(/<[^>]*>/g, "").replaceAll("&gt;", ">"),
   );

@@ -2,8 +2,8 @@
 import { spawnSync } from "node:child_process";
 import { stripVTControlCharacters } from "node:util";
 import { expect, it } from "vitest";
-import { LATTICE } from "../harness/daemons/index.ts";
-import { screenOf } from "./console-blocks.ts";
+import { LATTICE } from "../../harness/daemons/index.ts";
+import { screenOf } from "../console-blocks.ts";
 import { expectShown, sessions, startInNewDirectory, withInvite, withoutNotes } from "./readme-sessions.ts";
 
 const hasTerminal = process.platform === "linux" && spawnSync("script", ["--version"]).status === 0;

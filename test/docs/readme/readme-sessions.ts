@@ -4,13 +4,13 @@
  */
 import { readFileSync } from "node:fs";
 import { expect } from "vitest";
-import { LATTICE, temporaryDirectory } from "../harness/daemons/index.ts";
-import { consoleBlocks, patternOf, screenOf, type ConsoleBlock } from "./console-blocks.ts";
-import { RunningProgram, type Command } from "./running-program.ts";
+import { LATTICE, temporaryDirectory } from "../../harness/daemons/index.ts";
+import { consoleBlocks, patternOf, screenOf, type ConsoleBlock } from "../console-blocks.ts";
+import { RunningProgram, type Command } from "../running-program.ts";
 
 export const DOCUMENTS = ["README.md", "docs/use/data.md"];
 export const sessions = DOCUMENTS.flatMap((file) =>
-  consoleBlocks(readFileSync(new URL(`../../${file}`, import.meta.url), "utf8")).map((block) => ({
+  consoleBlocks(readFileSync(new URL(`../../../${file}`, import.meta.url), "utf8")).map((block) => ({
     ...block,
     file,
   })),
