@@ -47,7 +47,8 @@ export class AdminWatch implements NodeFeature {
   findings(root: Store): Reason[] {
     if (!this.#isTeam(root)) return [];
     if (!root.roster.can(root.author, "admin")) return this.#absentAdminsWarning(root);
-    // `devicelessPeople` names those whose last device has just left, and who could still return with a phrase.
+    // `devicelessPeople` names those whose last device has just left, but who could return with a phrase. Only an admin
+    // can remove them for good.
     const { account, clock } = this.#ports;
     return [
       ...this.#onlyAdminWarning(root),

@@ -19,7 +19,7 @@ export function devicelessPeople(root: Store, nowMs: number, lostPhrases: readon
   // A *recovery key* is the key through which a phrase acts in a team.
   return system.recoveryKeys().flatMap((recoveryKey) => {
     if (system.devicesOf(recoveryKey).length > 0) return [];
-    // A person may have several phrases, and only the oldest gives the warning.
+    // A person may have several phrases, but gets one warning, so only the oldest gives it.
     const isOldest = equalBytes(system.recoveryKeyOf(recoveryKey)!, recoveryKey);
     if (!isOldest) return [];
     // Only a recent departure is reported, so the warning ends by itself. The advice names that device, and its removal

@@ -41,9 +41,9 @@ export class SoleKeys implements NodeFeature {
   }
 
   /**
-   * Whether the person is in the team, and would be locked out without this device. The answer is false for the
-   * person's *account*, the store that lists their teams. It is also false for a team that is not open, because its
-   * members are unknown.
+   * Whether the person is in the team, and would be locked out without this device. The *account*, the store that lists
+   * their teams, is exempt, because a sign-out has a check of its own for it. A team that is destroyed, or that this
+   * node is out of, leaves no access to lose. One that is not open is skipped, because its members are unknown.
    */
   isOnlyKey(root: Entry): boolean {
     const { self, account, lifecycle, departures } = this.#ports;
@@ -73,9 +73,9 @@ export class SoleKeys implements NodeFeature {
   }
 
   /**
-   * The teams whose copies were deleted while this device had the only key. With that key, the device can still join
-   * those teams again. A sign-out gives the key up. The teams are given by id, because their names were deleted with
-   * the copies.
+   * To *forget* a team is to delete its copy without leaving. These teams were forgotten while this device had the only
+   * key. The device can still join them again, so a sign-out, which gives the key up, must name them. They are given by
+   * id, because their names were deleted with the copies.
    */
   forgotten(): string[] {
     return (this.#ports.inventory.setting(this.#setting) ?? "").split(" ").filter(Boolean);
@@ -86,7 +86,7 @@ export class SoleKeys implements NodeFeature {
     return this.#save([...this.forgotten(), idText(row.id)]);
   }
 
-  /** A team that opens again is no longer forgotten. */
+  /** A team that opens again leaves the list, because `isOnlyKey` can judge it again. */
   attach(store: Store): void {
     const ids = new Set(this.forgotten());
     const wasForgotten = ids.delete(idText(store.id));

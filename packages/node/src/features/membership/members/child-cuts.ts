@@ -7,8 +7,10 @@
  * not be an admin or hold every child, and children are created later too. So every admin's node calls `follow`
  * whenever a store or its sessions change. The decisions are in `rules/child-cut.ts`.
  *
- * A cut keeps only the writes that its author has. So this node first makes sure that its copy is complete. A
- * *checkpoint* is an admin's op that replaces a child's old writes by a snapshot, which makes them final.
+ * A cut keeps only the writes that its author has. So this node first makes sure that its copy is complete. That is
+ * *certain* if it has a write of the member from after the revocation's time, because an author's writes arrive in
+ * order. It is *likely* if nothing shows a gap, and otherwise *doubtful*. A *checkpoint* is an admin's op that replaces
+ * a child's old writes by a snapshot, which makes them final.
  */
 import { bytesKey, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import { writeCut, type Store } from "@lattice/kernel";
@@ -117,8 +119,8 @@ export class ChildCuts {
       await write(cut!.tips.slice(0, CUT_TIPS_MAX) as IntentionId[]);
     } else if (duty === "write") {
       if (!isUrgent && completenessOf(this.#copyOf(child, revocation)) === "likely") {
-        // A copy that is only likely to be complete syncs first. If a sync is running, the call that has started it
-        // writes the cut.
+        // The member's last writes may still be on their way, so this syncs first. If a sync is running, the call that
+        // has started it writes the cut.
         if (this.#isFetching(child, revocation)) return;
         await this.#fetchRest(child, revocation);
       }
@@ -168,7 +170,10 @@ export class ChildCuts {
       .some((session) => this.#syncs.get(session)?.get(bytesKey(name)) === "running");
   }
 
-  /** Whether the copy begins at a snapshot whose checkpoint does not count, so that it may return to the older log. */
+  /**
+   * Whether the copy begins at a snapshot whose checkpoint does not count, so that it may return to the older log. A
+   * thief may have invented that snapshot's writes, and a cut that relies on them would erase the real ones.
+   */
   #mayGoBack(child: Store): boolean {
     const { snapshot } = child.history;
     return (

@@ -48,6 +48,7 @@ export class Departures implements NodeFeature {
     return this.#leaver.advance(store);
   }
 
+  /** Lets a session receive the *notice* with which a reader that cannot write asks to have its departure recorded. */
   extend(session: Pick<SessionPort, "store" | "peer">): SessionExtension {
     return receiveLeaveNotices(session, this.#options.logged);
   }
@@ -94,7 +95,10 @@ export class Departures implements NodeFeature {
     return isLeft || root.system.isFormerMember(root.author) || this.#claims.isShutOut(root);
   }
 
-  /** Whether members have confirmed that they hold all that this node had when it began to leave. */
+  /**
+   * Whether members have confirmed that they hold all that this node had when it began to leave. Its copy can then be
+   * deleted without a further check.
+   */
   isHandedOver(store: Store): boolean {
     return this.#options.catalog.rootOf(store)?.row.leaving?.isHandedOver === true;
   }
@@ -172,7 +176,10 @@ export class Departures implements NodeFeature {
     throw new LatticeError("permission-denied", coded("removed", {}, text));
   }
 
-  /** Whether a peer that is not a device of this node's person refuses it, and nobody disputes that. */
+  /**
+   * Whether this node has an undisputed refusal from outside its own person. Its phrase may then have been removed too.
+   * A refusal by its own devices does not show that, because a thief may hold one.
+   */
   isShutOutByOthers(root: Store): boolean {
     return this.#claims.isShutOutByOthers(root);
   }
@@ -194,7 +201,8 @@ export class Departures implements NodeFeature {
   }
 
   /**
-   * A saved refusal ends with a readmission. That can arrive through a peer that is not trusted enough to dispute it.
+   * A saved refusal ends with a readmission. This handler notices one that arrives through a peer which is trusted too
+   * little to dispute the refusal.
    */
   onSystemChanged(store: Store): Promise<void> | undefined {
     return this.#options.catalog.entryOf(store)?.row.removal ? this.#claims.save(store) : undefined;

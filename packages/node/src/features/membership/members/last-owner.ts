@@ -1,6 +1,6 @@
 /**
  * The check and the messages for a node that cannot leave or lower its own role (weaver.md §7). The store that lists a
- * team's members, its *root*, must keep an owner.
+ * team's members, its *root*, must keep an owner, because only an owner can make another one, or destroy the store.
  *
  * The node checks that before it starts. But two owners can leave at the same time, each relying on the other. The
  * later of the two then stays an owner, and gets a warning.

@@ -75,7 +75,7 @@ export async function readmit(
       reason`${system.memberName(key) || "a device"} stays out, because its own person has removed it: if it is safe, ${advice("readmit", "readmit it", toHex(key))} again`,
     );
   // `grantRole` skips an *unconfirmed* device: one that has joined with an invite, and that no key of its person has
-  // vouched for.
+  // vouched for. Anybody who has seen the invite could have added it.
   for (const key of keys.filter((each) => isUnconfirmed(system, each) && isOut(each)))
     warnings.push(
       `${system.memberName(key) || "a device"} stays out, because no other device of its person had confirmed it: that person can add a new one`,

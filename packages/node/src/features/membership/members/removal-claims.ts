@@ -53,7 +53,10 @@ export class RemovalClaims {
     return this.#present(root).some((claim) => !this.isDisputed(root, claim));
   }
 
-  /** Like `isShutOut`, but the refusal must come from a keeper or another person. */
+  /**
+   * Like `isShutOut`, but without this node's own person, because a thief with one of its devices can cause those
+   * refusals.
+   */
   isShutOutByOthers(root: Store): boolean {
     const { system, author } = root;
     const isOther = (peer: PubKey): boolean => !isSamePerson(system, peer, author);

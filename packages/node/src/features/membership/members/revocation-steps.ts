@@ -33,7 +33,8 @@ export function planRevocation(root: Store, request: RevocationRequest): Revocat
 
 /**
  * Gives a role again to the keys that should stay although the cut takes their admission. An ordinary grant would also
- * *lift*, or cancel, the key's earlier revocations. These lift only those that the rule names in `lifts`.
+ * *lift*, or cancel, the key's earlier revocations, which the user has not asked for. These lift only those that the
+ * rule names in `lifts`.
  */
 export function regrantSteps(plan: RevocationPlan): Step[] {
   return regrantsOf(plan).map(({ key, role, consent, replaces, lifts }) => ({
@@ -47,7 +48,10 @@ export function regrantSteps(plan: RevocationPlan): Step[] {
   }));
 }
 
-/** Revokes one target. The step names the tips as its parents too, because a cut counts only then. */
+/**
+ * Revokes one target. The step also names the tips as its *parents*, the writes that it depends on, because a cut
+ * counts only then.
+ */
 export function revocationStep(root: Store, plan: RevocationPlan, fields: RevocationFields): Step {
   const { role, sinceMs, isOfDevice } = plan.request;
   const tips = plan.tipsOf(fields.member);
@@ -55,7 +59,7 @@ export function revocationStep(root: Store, plan: RevocationPlan, fields: Revoca
   return systemStep(revocationOp(root, revocation, tips), tips);
 }
 
-/** Revokes the invites with which a target could get back in. The `keptDevices` devices stay if they have used one. */
+/** Revokes the invites with which a target could get back in. The `keptDevices` stay if they have used one. */
 export function inviteClosingSteps(root: Store, plan: RevocationPlan, random: Random): Step[] {
   return inviteEndingsOf(plan).toClose.flatMap((key) =>
     closingSteps(root, key, random, plan.request.keptDevices),

@@ -104,7 +104,7 @@ export class Revoker {
     const hasGivenPhrase = given.phrase !== undefined;
     const targets = revocableTargets(root, { ...given, actor: actor.key, hasGivenPhrase }, this.#options);
     // `sinceMs` is the time from which the targets' writes are cut. It may move later, so that the cut keeps the writes
-    // with which a target has created the store.
+    // with which a target has created the store. Otherwise the store would lose its name and set-up.
     const request = { ...given, targets, sinceMs: cutTimeAfterFounding(root, targets, sinceMs) };
     if (sinceMs !== undefined && sinceMs > clock.now())
       throw new LatticeError("invalid-argument", "the time of a cut must be in the past");
@@ -142,8 +142,9 @@ export class Revoker {
     const { system } = root;
     const { targets, role, sinceMs } = request;
     const isDryRun = request.isDryRun === true;
-    // To *evict* people is to cut their admission. A caller that accepts that has shown the preview itself.
-    const isConfirmed = request.evictsAdmitted === true;
+    // To *evict* people is to cut their admission. A caller that accepts an eviction has shown the preview itself, so
+    // the warnings need not repeat it.
+    const isEvictionAccepted = request.evictsAdmitted === true;
     // A repeated removal loses nothing, because the first one has cut the same writes.
     const isSameRemoval = (earlier: Revocation): boolean =>
       earlier.role === Role.UNSPECIFIED &&
@@ -151,7 +152,7 @@ export class Revoker {
       includesBytes(targets, earlier.member);
     const isRepeated = revocationsIn(system).values().some(isSameRemoval);
     // The warning about the targets' cut writes names this key. Without one, that warning is left out.
-    const member = isConfirmed || isRepeated ? undefined : targets[0];
+    const member = isEvictionAccepted || isRepeated ? undefined : targets[0];
     // `usedBy` is a key, which is empty until the invite is used up.
     const isUnused = (invite: PubKey): boolean => system.invite(keyInviteId(invite))?.usedBy.length === 0;
 
@@ -159,7 +160,7 @@ export class Revoker {
     // An *erasure* is a checkpoint that deletes a child's whole history. Only a dry run predicts that one is cut. A
     // real run reports what `#undoCheckpoints` finds in each child.
     if (isDryRun) warnings.push(...cutErasureWarnings(root, plan, ports));
-    if (evicted.length > 0 && request.keepsAdmitted !== true && !isConfirmed)
+    if (evicted.length > 0 && request.keepsAdmitted !== true && !isEvictionAccepted)
       warnings.push(wouldEvict(evicted, request.force === true));
     warnings.push(...cutWriteWarnings(root, { cut, member, isDryRun }, ports));
     // Only a cut at an earlier time can undo changes of the members that this node has seen.

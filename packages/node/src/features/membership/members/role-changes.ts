@@ -122,7 +122,7 @@ export class RoleChanges {
       const mayRefuse = atRisk.length > 0 || stranded.length > 0 || this.#isRestored(root, members);
       if (isRehearsal !== true || !mayRefuse) return { ...outcome, atRisk };
     } else {
-      // This throws if the device would take along a recovery phrase that the user may depend on.
+      // This throws if a newer recovery phrase would go with the device, because that could lock the user out.
       assertKeepsNewerPhrase(outcome.warnings ?? []);
     }
     const remove = async (): Promise<RoleOutcome> => {
@@ -186,8 +186,8 @@ export class RoleChanges {
   }
 
   /**
-   * Passes this device's encryption keys of circles on. Then it returns a warning for each circle that would still be
-   * stranded if `keys`, which are devices and recovery keys of its person, went.
+   * Passes this device's encryption keys of circles on, so that they can outlast it. Then it returns a warning for each
+   * circle that would still be stranded if `keys`, which are devices and recovery keys of its person, went.
    */
   async #strandedWithout(root: Store, keys: readonly PubKey[]): Promise<Reason[]> {
     const { copyGuard, departures, receipts } = this.#options;
@@ -295,7 +295,7 @@ export class RoleChanges {
     return { ...request, device: { keep: [...request.device.keep, ...staying] } };
   }
 
-  /** A phrase that came after this device ranks below it. The device then signs, because it can do more. */
+  /** A phrase that is younger than this device ranks below it. The device then signs, as it may revoke more keys. */
   #actorOf(root: Store, phrase: string | undefined): Actor {
     const given = givenActor(root, phrase, this.#options);
     return root.roster.mayRevoke(root.author, given.key) ? ownActor(root) : given;

@@ -14,16 +14,16 @@ import { includesBytes } from "./key-checks.ts";
 
 interface SyncRequest {
   /**
-   * Devices that may be stolen. This node does not ask them. With this list, even an empty one, the removal is urgent,
-   * so the others get only the short `CONFIRM_MS`.
+   * Devices that may be stolen. This node does not ask them, or the cut would keep a thief's latest writes. With this
+   * list, even an empty one, the removal is urgent, so the others get only the short `CONFIRM_MS`.
    */
   readonly distrusted?: readonly PubKey[] | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Resolves with whether `root`, which lists the members, and its children were synced with all keepers. Without a
- * keeper, one member is enough.
+ * Resolves with whether `root`, which lists the members, and its children were synced with all keepers. Any keeper may
+ * be the only one that has a write. Without a keeper, one member is enough.
  */
 export async function syncBeforeCut(
   root: Store,

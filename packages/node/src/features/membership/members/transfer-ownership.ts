@@ -46,8 +46,8 @@ export async function transferOwnership(
   if (from === Role.UNSPECIFIED || isOwnPerson(root, member))
     throw new LatticeError("invalid-argument", "first place can go only to another person that is a member");
 
-  // A device that has joined with an invite is *unconfirmed* until an older key of its person vouches for it. Until
-  // then, it cannot get a role from another person.
+  // A device that has joined with an invite is *unconfirmed* until an older key of its person vouches for it. Anybody
+  // who has seen the invite could have added it, so until then it cannot get a role from another person.
   const heirs = presentKeys(system, member);
   const unconfirmed = heirs.find((key) => isUnconfirmed(system, key));
   if (unconfirmed !== undefined)

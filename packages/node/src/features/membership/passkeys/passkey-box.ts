@@ -46,7 +46,7 @@ export function openWithPasskey(sealed: Uint8Array, passkey: Passkey): string | 
   return entropy && phraseOf(entropy);
 }
 
-/** A keeper finds the box with the claim, but cannot open it. */
+/** The claim is only a hash of the secret, so a keeper can find the box with it, but cannot derive the box's key. */
 export function claimOf({ genesisHash, secret }: Passkey): Uint8Array {
   return sha256Parts(CLAIM_CONTEXT, genesisHash, secret);
 }

@@ -3,7 +3,8 @@
  * device deletes the phrase itself. So this *evidence* is its only reason to believe that the user could come back
  * after a sign-out or the loss of the device.
  *
- * There is one setting for each account, because a device that signs in reads a passkey before it has the account.
+ * The setting is named after the account's hash, because a device that signs in reads a passkey before it has joined
+ * that account.
  */
 import type { Store } from "@lattice/kernel";
 import { toHex, type Hash } from "@lattice/model";
@@ -22,9 +23,9 @@ export type PhraseEvidence =
   | "lost";
 
 export function phraseEvidence(inventory: Inventory, account: Store): PhraseEvidence {
-  // A device that has come by a link has noted nothing, and neither have releases up to 0.5. Only a device whose user
-  // has the phrase makes a link. If the account has a passkey's copy of the phrase (a *box*), that may be the only
-  // copy.
+  // Nothing is noted by releases up to 0.5, or on a device that another one has invited into the account. A device
+  // makes such an invite only once the phrase is saved, so the user has it in some form. If the account has a passkey's
+  // copy (a *box*), that may be the only one, so the words are not assumed.
   const assumed = (): PhraseEvidence => (passkeyBoxes(account).length > 0 ? "synced-passkey" : "words");
   return notedEvidence(inventory, account.genesisHash) ?? assumed();
 }

@@ -73,7 +73,7 @@ export class Allowance {
 
   /**
    * Counts a file before its first byte, and only once if its transfer is repeated. Resolves with false if it does not
-   * fit.
+   * fit. The minimum cost bounds the number of files too.
    */
   async beginFile(name: string, { size }: FileRef): Promise<boolean> {
     if (name in this.#ledger.files) return true;
@@ -91,7 +91,8 @@ export class Allowance {
   }
 
   /**
-   * The first call sets the deadline. `isHostile` says that a device has sent an invalid write, and ends the handover.
+   * The first call sets a deadline, or a trickle of writes could delay the pruning of the log without end. `isHostile`
+   * says that a device has sent an invalid write, which no honest one does, and ends the handover.
    */
   save({ isHostile = false } = {}): Promise<void> {
     const { clock, inventory } = this.#ports;

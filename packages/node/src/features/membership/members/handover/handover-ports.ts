@@ -27,7 +27,10 @@ export interface HandoverPorts {
   /** Undefined if this node stores no files. */
   readonly files: Files | undefined;
   readonly dialler: Pick<Dialler, "open">;
-  /** The `Allowance.name` of each handover that this node is taking now. It serves one device of a person at a time. */
+  /**
+   * The `Allowance.name` of each handover that this node is taking now. It serves one device of a person at a time, or
+   * two could spend the same bytes of the limit that they share.
+   */
   readonly busy: Set<string>;
   /** Aborts when the node closes. */
   readonly signal: AbortSignal;

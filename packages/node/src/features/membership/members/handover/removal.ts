@@ -22,7 +22,8 @@ export interface Removal {
 }
 
 /**
- * Undefined if the device may hand over nothing: it is a member, could never write, or has left by itself.
+ * Undefined if the device may hand over nothing. A member can sync instead, and a reader has no data to deliver. For a
+ * device that has left by itself, see `hasGrantWithoutCut`.
  *
  * It is also undefined after a removal as of an earlier time, `sinceMs`, because that is for a thief or a vandal. Say a
  * thief adds a device X with Ben's phone and removes X again, and Ann then removes the phone as of the theft. X must

@@ -1,6 +1,6 @@
 /**
- * The channel over which a removed device delivers its last writes. It ends if the other side stalls, or if the node
- * closes.
+ * The channel over which a removed device delivers its last writes. It ends if the node closes, or if the other side
+ * stalls. A receiver serves one device of a person at a time, so a silent one would block the others.
  */
 import { LatticeError, type Clock } from "@lattice/model";
 import type { SyncChannel } from "@lattice/sync";

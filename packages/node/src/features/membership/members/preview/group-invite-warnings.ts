@@ -15,6 +15,8 @@ import type { RevocationPlan, RevocationRequest } from "../rules/revocation-plan
 
 /**
  * What has happened to the member who could use the link. A `removal` is that of their whole person, by somebody else.
+ * A removed member or device could return with the link under a new key, and a lowered member could get the old role
+ * back.
  */
 export type GroupInviteEnding = "lower-role" | "removal" | "device-removal" | "leaving";
 

@@ -80,7 +80,8 @@ export function previewCut(stores: readonly Store[], plan: RevocationPlan, ports
   const isShown = (key: PubKey): boolean => system.isMember(key) || system.devicesOf(key).length === 0;
   const nameOf = (key: PubKey): string =>
     system.isMember(key) ? system.memberName(key) : system.personName(key);
-  // Only other people are listed. A key of the targets' own person that is not a target gets its role again unasked.
+  // Only other people are listed. A key of the targets' own person that is not a target gets its role again unasked,
+  // because the user has chosen not to revoke it.
   const admitted = dependentsOf(plan)
     .filter(({ key }) => isShown(key) && !isOfTargetPerson(key))
     .map(({ key, isCut }) => ({ key, role: system.roleNow(key), name: nameOf(key), isCut }));

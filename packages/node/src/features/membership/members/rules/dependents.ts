@@ -52,7 +52,10 @@ export function dependentsOf(plan: RevocationPlan): Dependent[] {
   });
 }
 
-/** The grants that give a key its present role, or would once the revocations that are cut have no effect. */
+/**
+ * The grants that give a key its present role, or would once the revocations that are cut have no effect. The key keeps
+ * that role if any of them survives.
+ */
 export function grantsBehindRole(plan: RevocationPlan, key: PubKey): Grant[] {
   const { roster } = plan.root;
   const role = roster.roleOf(key);

@@ -71,6 +71,7 @@ function mayWaitForSync(plan: RevocationPlan, invite: PubKey): boolean {
   const { system, author } = plan.root;
   const { isSynced, force, sinceMs } = plan.request;
   const isUrgent = force === true || sinceMs !== undefined;
+  // `mayCloseLater` is false if waiting cannot help, as for a used-up invite, which has no honest use to wait for.
   if (isSynced || isUrgent || !mayCloseLater(plan.root, invite)) return false;
 
   const { inviter } = system.invite(keyInviteId(invite))!;
