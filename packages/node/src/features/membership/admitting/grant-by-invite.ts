@@ -101,7 +101,8 @@ function needsInvite(attempt: JoinAttempt, invite: InviteState): boolean {
   const { store, request, peer, clock } = attempt;
   const { system, roster } = store;
   const condition = conditionOf(invite, clock.now());
-  // The invite may have ended while its holder waited for the readmission.
+  // A readmitted member repeats its join with the same invite, which may have ended during the wait. It is in already,
+  // so it is not refused for that.
   if (condition !== "open" && system.isMember(peer) && readmissionOf(system, peer)) return false;
 
   // A join that broke off is repeated with the invite that it has used.
@@ -202,11 +203,11 @@ function returnsAsNewPerson(attempt: JoinAttempt, returningKeys: readonly PubKey
     .flatMap((key) => recoveryOf(system, key) ?? []);
   const returning = phrases.filter(({ key }) => returningKeys.some((each) => equalBytes(each, key)));
   const isShown = ({ tag }: Recovery): boolean => equalBytes(tag, request.phraseTag ?? NOTHING);
-  const isOutWithPerson = !isOutIndividually(system, peer) && presentKeys(system, peer).length === 0;
+  const isOutWithWholePerson = !isOutIndividually(system, peer) && presentKeys(system, peer).length === 0;
 
-  const needsAdmin = !isOutWithPerson || !returning.every(isShown);
+  const needsAdmin = !isOutWithWholePerson || !returning.every(isShown);
   if (needsAdmin && phrases.some(isShown)) throw askForReadmission(attempt, peer);
-  return !isOutWithPerson || (phrases.length > 0 && !returning.some(isShown));
+  return !isOutWithWholePerson || (phrases.length > 0 && !returning.some(isShown));
 }
 
 /**

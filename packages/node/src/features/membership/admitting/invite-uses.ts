@@ -92,7 +92,10 @@ export function whyInviteAdmitsNobody(
     : `${member}, ${roleWithArticle(role)}: the invite was not used`;
 }
 
-/** Whether the log has the invite. A node gets nothing after its removal, so it lacks any invite that is later. */
+/**
+ * An app asks this to learn whether its node is still a member. A removed node gets no more writes, so its log lacks
+ * any later invite.
+ */
 export function knowsInvite({ system }: Store, inviteText: string): boolean {
   return system.invite(inviteId(decodeInviteToken(inviteText))) !== undefined;
 }

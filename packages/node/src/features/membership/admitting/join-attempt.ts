@@ -50,8 +50,8 @@ export interface JoinAttempt extends GrantPorts {
 }
 
 /**
- * Refuses a newcomer whose software is below the store's protocol version, `level`, or whose clock is far behind. Callers
- * check that before they write. So the invite stays unused, and the newcomer can try again when it has fixed the problem.
+ * Refuses a newcomer whose software is below the store's protocol version, `level`, or whose clock is far behind.
+ * Callers check this before they write. So the invite stays unused, and the newcomer can try again after a fix.
  */
 export function assertSupported({ store, request }: JoinAttempt, level: number): void {
   if (request.level < level) throw refusal("level");

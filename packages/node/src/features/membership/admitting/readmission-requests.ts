@@ -48,8 +48,8 @@ export class ReadmissionRequests {
   }
 
   /**
-   * Requests wait until the session is *live*, after its first sync. An admin that has not heard of the removal yet
-   * would ignore them.
+   * Adds the message `asksBack`, which carries one request, to a sync session. Requests wait until the session is
+   * *live*, after its first sync. Before that, an admin may not have heard of the removal, and would ignore them.
    */
   extend(session: SessionPort): SessionExtension {
     return {
@@ -80,13 +80,16 @@ export class ReadmissionRequests {
     return this.#openIn(root).some(({ key }) => isSamePerson(root.system, key, member));
   }
 
+  /** Only admins can answer a request. It travels with its age, so the two clocks need not agree. */
   #pass(session: SessionPort, { key: member, atMs, grantCount }: ReturnRequest): void {
     if (!session.mayRead() || !session.store.roster.can(session.peer, "admin")) return;
     const ageMs = Math.max(0, Math.floor(this.#clock.now() - atMs));
     session.send({ oneofKind: "asksBack", asksBack: { member, grantCount, ageMs } });
   }
 
-  /** The peer may lie. So it can name only a key that may ask by itself, and never a stolen device. */
+  /**
+   * The peer may lie. So this ignores a key that could not ask by itself, such as a device that was removed as stolen.
+   */
   #receive(root: Store, { member, grantCount, ageMs }: sync.AsksBack): void {
     checkShape("asksBack", member.length === PUBKEY_BYTES);
     const request = { key: member.slice() as PubKey, atMs: this.#clock.now() - ageMs, grantCount };
@@ -94,7 +97,10 @@ export class ReadmissionRequests {
       this.#keep(root, request);
   }
 
-  /** A device repeats its request, and each session passes it on again, so only some of them cost a write. */
+  /**
+   * A device repeats its request, and each session passes it on again. To spare the disk, a repetition is saved only
+   * after `ASKS_BACK_SAVE_MS`.
+   */
   #keep(root: Store, request: ReturnRequest): void {
     const open = this.#openIn(root);
     const isRepeated = ({ key, atMs }: ReturnRequest): boolean =>

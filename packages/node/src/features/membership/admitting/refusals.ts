@@ -101,7 +101,7 @@ const REFUSALS = {
 type RefusalName = keyof typeof REFUSALS;
 type Problem = (typeof REFUSALS)[RefusalName]["problem"];
 
-/** For these problems, the newcomer shows this advice in place of the second part of the member's text. */
+/** The member's texts cannot change, so for these problems the newcomer replaces their second part with this advice. */
 const BETTER_ADVICE: { readonly [Each in Problem]?: Reason } = {
   "too-many-devices": "remove one on a device that still works",
   "awaiting-admin": reason`${advice("ask-readmission", "ask an admin to readmit you")}, and then repeat this`,
@@ -152,7 +152,7 @@ export function explainRefusal(error: unknown, shown: "invite" | "phrase", self:
   return new LatticeError(code, coded(problem, problem === INVALID ? { cause } : {}, why), { details });
 }
 
-/** The phrase is valid, so its user must not think that they have to become a new person. */
+/** The usual text advises a new identity. But the phrase is valid, so its user need not become a new person. */
 function phraseLiftsNoRemoval(self: PubKey): Reason {
   const key = shortForm(self);
   const text = reason`this node was removed from this store, which only an admin can undo: ${advice("ask-readmission", "ask an admin to readmit it", key)} by its key ${key}, or recover with the phrase in an empty data directory`;

@@ -26,9 +26,9 @@ interface ContactPorts {
 }
 
 /**
- * The contacts of an invite for this role: the keepers, and the members that can write. The first few peers are kept
- * even if they only read, because they can *relay*: pass a connection on to another member. `admits` marks the keepers
- * and the admins that can give this role, which the token's holder asks first.
+ * The contacts of an invite for this role: the keepers and the members that can write, which can all let a newcomer in.
+ * The first few peers are kept even if they only read, because they can *relay*: pass a connection on to another
+ * member. `admits` marks the keepers and the admins that can give this role, which the token's holder asks first.
  */
 export function helpersOfInvite(
   root: Store,
@@ -47,8 +47,8 @@ export function helpersOfInvite(
 }
 
 /**
- * All peers of a store: the keepers first, then those with a public address that has worked, then those that were seen
- * last.
+ * All peers of a store, the most likely to answer first: the keepers, which are servers, then those with a public
+ * address that has worked, then those that were seen most recently.
  */
 export function contactsOf(root: Store, { membership, reach: { book }, lastSeen }: ContactPorts): Named[] {
   const peers = membership.peersOf(root).map((peer) => ({
@@ -72,13 +72,15 @@ export function contactsOf(root: Store, { membership, reach: { book }, lastSeen 
 
 /**
  * A few addresses for nodes, and a few for web pages. The first is a `proven` one, at which this node has reached the
- * peer. Then come public ones before private ones.
+ * peer. Then come public ones before private ones, because the token's holder may be in any network.
  */
 function bestAddresses(peer: PubKey, book: Reach["book"]): string[] {
-  const nearness = (address: string): number => SCOPES.indexOf(scopeOf(address));
+  const scopeRank = (address: string): number => SCOPES.indexOf(scopeOf(address));
   // `candidates` are those that this node would dial, best first. `addresses` adds the rest, which the token's holder
   // may be able to use. The sort is stable, and the set drops repetitions.
-  const known = [...book.candidates(peer), ...book.addresses(peer)].sort((a, b) => nearness(a) - nearness(b));
+  const known = [...book.candidates(peer), ...book.addresses(peer)].sort(
+    (a, b) => scopeRank(a) - scopeRank(b),
+  );
   const best = [...new Set([...book.contact(peer).proven.slice(0, 1), ...known])];
 
   const forNodes = best.filter((address) => !isForBrowsers(address)).slice(0, INVITE_ADDRESSES_MAX);

@@ -193,8 +193,8 @@ async function ask(join: Join): Promise<In<"accepted" | "alone">> {
     // that it is out.
     const isOutSinceBackup = hasBackup && isFormerMemberRefusal(error) && hasHeads(found.store!, method);
     // A backup is needed most if the keeper has lost the store.
-    const isAlone = isUnanswered || isKeeperMissingData(error) || isOutSinceBackup;
-    if (entry?.store === undefined || !isAlone) throw error;
+    const mayUseCopy = isUnanswered || isKeeperMissingData(error) || isOutSinceBackup;
+    if (entry?.store === undefined || !mayUseCopy) throw error;
     return { kind: "alone", copy: { ...entry, store: entry.store }, recovery: method, error };
   }
 }
@@ -216,7 +216,8 @@ async function createCopy({ acceptance }: In<"accepted">, join: Join): Promise<I
   const { token } = join.method;
   assert(equalBytes(sha256(genesis.body), token.genesisHash), "an acceptance has a verified genesis");
 
-  // These two matter only if this node has the store already: it may be damaged, or its keepers may have changed.
+  // These two matter only if this node has the store already. The first opens a damaged copy with what is left of its
+  // log. The second tries the token's keepers if the known ones are silent, because a dead keeper names no successor.
   await join.rebuilds.restore(token.genesisHash, genesis, contact);
   await join.encryption.keepers.follow(token);
 
@@ -247,7 +248,7 @@ async function* firstSync(state: In<"syncing">, join: Join): AsyncGenerator<Join
 
   const error = yield* withProgress(syncing, copy, join);
   if (error === undefined) {
-    // `openCopy` has marked a new copy as `partial`. This removes the mark.
+    // `openCopy` has marked a new copy as `partial`, so that no read takes it for complete. Now it is complete.
     await join.stores.noteWhole(store, "join");
     return { ...state, kind: "synced" };
   }
@@ -284,7 +285,7 @@ async function fetchLostWrites({ copy, contact }: In<"returning">, join: Join): 
 
   const fetch = async (peer: PubKey): Promise<void> => {
     const outcome = await syncWithPeer(store, peer, join);
-    // An unreachable member does not fail the join. `caveats` warns if it may have more.
+    // An unreachable member does not fail the join. `caveats` warns if that member may have more of the lost writes.
     if (outcome.kind === "failed") return;
     await Promise.all(catalog.below(store).map((child) => syncWithPeer(child, peer, join)));
     await returns.fetchFrom(store, peer, signal);
@@ -303,8 +304,8 @@ async function arrive({ copy, warnings }: In<"arriving">, join: Join): Promise<I
   let removedDevices: Reason[] = [];
   if (recovery?.makesRoom === true)
     removedDevices = await join.retirements.makeRoom([store], { phrase: recovery.phrase, signal });
-  // `makeRoom` has removed unused devices, because a person can have only so many. This gives the keepers a moment to
-  // take those removals.
+  // `makeRoom` has removed unused devices, because a person can have only so many. `tell` waits briefly until the
+  // keepers have those removals.
   if (removedDevices.length > 0) await join.encryption.keepers.tell(store);
 
   const unusedInvite = whyInviteAdmitsNobody(store, tokenText) ?? [];

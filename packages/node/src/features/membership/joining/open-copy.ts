@@ -25,9 +25,10 @@ interface CopyPorts {
 
 export async function openCopy({ genesis, contact, wasMember }: Acceptance, ports: CopyPorts): Promise<Copy> {
   const { stores, catalog, membership, returns } = ports;
-  // The `row` is what this node saves about the store. The node trusts its `inviter` until the log shows the members.
-  // With `isReturning`, the node does not write before its earlier writes are back. A new write would *fork* its chain:
-  // two of its writes would have the same predecessor. `begin` ignores both if the copy exists.
+  // The `row` is what this node saves about the store. The node trusts its `inviter` until the log shows the members. A
+  // node that `wasMember` may have written before, so `isReturning` blocks its writes until the earlier ones are back.
+  // A new write would *fork* its chain: two of its writes would have the same predecessor. `partial` keeps reads from
+  // taking the copy for complete. `begin` ignores these fields if the copy exists.
   const origin = { inviter: contact, ...(wasMember === true && { isReturning: true }) };
   const { store, problem, ...entry } = await stores.begin(genesis, { ...origin, partial: "join" });
   if (store === undefined)
@@ -45,7 +46,8 @@ export async function openCopy({ genesis, contact, wasMember }: Acceptance, port
   const knowsOnlyItself =
     store.history.local.summary().count === 1 && store.system.admissionOf(store.author) !== undefined;
   if (wasMember === true && (knowsOnlyItself || membership.unprovenContact(store) !== undefined))
-    // `putRow` changes the row in memory even if the disk fails, so `attach` must block writes in either case.
+    // `attach` blocks the writes of a returning copy. It runs even if the disk fails, because `putRow` has then changed
+    // the row in memory.
     await stores.putRow(store, { ...row, ...origin }).finally(() => returns.attach(store));
   // A copy whose first sync has broken off may know only the earlier contact, which may never come back.
   else if (awaitsFirstSync({ row, store }) && !equalBytes(row.inviter!, contact))

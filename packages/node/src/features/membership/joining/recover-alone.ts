@@ -1,6 +1,7 @@
 /**
  * The last resort of a join with a recovery phrase: no member has let this node in, but it has a copy of the store,
- * such as an imported backup (people.md §4). The phrase then admits this node in that copy.
+ * such as an imported backup (people.md §4). The phrase then admits this node in that copy. The join has begun with a
+ * *link*, a token that names members to ask, and admits nobody.
  *
  * If that fails too, the user must hear the true cause. The copy may be too old, or show that they have left. The
  * phrase may be wrong. Otherwise the error from asking the members is reported.
@@ -58,7 +59,7 @@ export async function recoverAlone(
   throw error;
 }
 
-/** Whether the copy has the latest changes of the members that the token knows. Without them, it may hide a removal. */
+/** Whether the copy has the latest changes of the members that the link knows. Without them, it may hide a removal. */
 export function hasHeads({ history }: Store, { heads }: Recovering): boolean {
   return heads.every((id) => history.has(id));
 }
@@ -69,9 +70,9 @@ function isOfFormerMember({ system, genesisHash }: Store, { phrase }: Recovering
 }
 
 /**
- * Whether the phrase is the cause of a failed recovery, and not the silence of the members. That is so if nobody has
- * answered, and the copy does not know the phrase. There is one exception: this node's own phrase is right for a store
- * that it has joined, even if the copy is too old to know it.
+ * Whether to blame the phrase for a failed recovery, and not the silence of the members. That is so if nobody has
+ * answered, and the copy does not know the phrase. The exception is this node's own phrase in a store that it has
+ * joined: nodes add their phrase to their stores, so the copy may just be too old. An imported copy may be anybody's.
  */
 function isPhraseAtFault({ copy, recovery, error }: FailedRecovery, newcomer: Newcomer): boolean {
   const { system, genesisHash } = copy.store;
@@ -79,6 +80,8 @@ function isPhraseAtFault({ copy, recovery, error }: FailedRecovery, newcomer: Ne
   const problem = codeIn(reasonOf(error))?.code;
   const isUnanswered = problem === "nobody-reachable" || problem === "link-needed";
   const isOwn = newcomer.phraseKey !== undefined && equalBytes(newcomer.phraseKey, publicKey);
-  const isRight = isOwn && !isOnlyImported(copy);
-  return isUnanswered && !isRight && recoveryKeysWith(system, boxTag(publicKey, genesisHash)).length === 0;
+  const isPresumedRight = isOwn && !isOnlyImported(copy);
+  return (
+    isUnanswered && !isPresumedRight && recoveryKeysWith(system, boxTag(publicKey, genesisHash)).length === 0
+  );
 }

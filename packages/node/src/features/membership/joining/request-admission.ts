@@ -203,9 +203,9 @@ function isAdmin({ inviter, helpers = [] }: Contacts, peer: PubKey): boolean {
 }
 
 /**
- * Whether it is useless to ask others after this failure. Any refusal by the inviter is final. Another member may not
- * have received the invite yet, or may have a wrong clock. So it is believed only if it says that
- * the invite is used or withdrawn.
+ * Whether it is useless to ask others after this failure. The inviter knows its invite, so any refusal by it is final.
+ * Another member may not have received the invite yet, or may have a wrong clock. So such a member is believed only if
+ * it says that the invite is used or withdrawn.
  */
 function isFinal(failure: LatticeError, { isInviter }: { isInviter: boolean }): boolean {
   const { code, details } = failure;

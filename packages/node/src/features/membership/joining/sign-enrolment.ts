@@ -49,7 +49,7 @@ export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer):
     return signChain(ticket, [step], { storeId, end });
   };
 
-  // If the ticket adds a device to an existing person, that person gets no new recovery key.
+  // A ticket for a device adds no recovery key and no name, because its person exists already.
   if (!foundsPerson(ticket, placement)) return useTicket(device, admission(device, placement, { name }));
 
   // The id of a new person is its first key. Without a phrase, that is the device.

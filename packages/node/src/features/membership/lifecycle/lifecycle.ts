@@ -194,8 +194,8 @@ export class Lifecycle implements NodeFeature {
     const isDestroyed = this.isDestroyed(entry);
     if (!isDestroyed) this.#assertUnused(entry, root);
 
-    // If this node is leaving, the members may have confirmed already that they hold all that it had (`isHandedOver`).
-    // The guard then asks for no confirmations. It asks for none for a destroyed store either.
+    // The `copyGuard` asks the members to confirm that they hold all that this node has. That is needless if they did
+    // so when this node began to leave (`isHandedOver`), or if the store is destroyed and nobody may use its data.
     const isHandedOver = catalog.entryOf(root)!.row.leaving?.isHandedOver === true;
     // The guard calls this if no write would be lost, or if it is forced. Otherwise it returns the risks.
     const letGo = async (): Promise<void> => {
@@ -222,9 +222,9 @@ export class Lifecycle implements NodeFeature {
   }
 
   /**
-   * Throws if this node still needs the store. It needs a root while it is a member that is not leaving. It needs a
-   * child while the parent's pattern matches, because it would fetch the child again. Even `force` does not skip this
-   * check.
+   * Throws if this node still needs the store. It needs a root while it is a member that is not leaving. A root that
+   * `isOnlyImported` came from a file, and never had this node as a member. The node needs a child while the parent's
+   * pattern matches, because it would fetch the child again. Even `force` does not skip this check.
    */
   #assertUnused(entry: Entry, root: Store): void {
     const isRoot = entry.store === root;
@@ -241,7 +241,10 @@ export class Lifecycle implements NodeFeature {
     throw new LatticeError("failed-precondition", reason`the store is in use: ${first} first`);
   }
 
-  /** Refuses to delete a root while no other member knows that it is destroyed, or that this node has left it. */
+  /**
+   * Refuses to delete a root while no other member knows that it is destroyed, or that this node has left it. The op
+   * that says so may exist only in this copy.
+   */
   #assertAnnounced({ row, store }: Entry, root: Store): void {
     if (store !== root) return;
     const { membership, holdings } = this.#options;

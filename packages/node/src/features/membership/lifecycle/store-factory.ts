@@ -129,7 +129,8 @@ export class StoreFactory {
     const { store } = entry;
     if (isCreating && store !== undefined && !store.gate.check("system-write"))
       await Promise.all([raiseToNewest(store), raiseVersion(store, parent)]);
-    // On `onCreated`, the features assume that the store has no earlier writes, and write without waiting for a sync.
+    // After `onCreated`, the features assume that the store has no earlier writes of this node, and write without
+    // waiting for a sync. So the event is only for a child that the parent did not list before.
     if (isCreating && store !== undefined) await features.emit("onCreated", store);
     return entry;
   }
@@ -271,7 +272,10 @@ export class StoreFactory {
   }
 }
 
-/** The window is how long a store keeps its writes before it may prune them. */
+/**
+ * The window is how long a store keeps its writes before it may prune them. A root has none, because the removal of a
+ * member needs the root's whole log.
+ */
 export function checkWindow({ parent, windowMs }: Partial<Pick<NewStore, "parent" | "windowMs">>): void {
   if (parent !== undefined || windowMs === undefined) return;
   throw new LatticeError(
@@ -284,6 +288,9 @@ function childAddOf({ body, signature }: Offered, alias: string): weaver.SystemO
   return { oneofKind: "childAdd", childAdd: { genesisBody: body, genesisSignature: signature!, alias } };
 }
 
+/**
+ * A child is encrypted exactly if its root is. Members refuse any other child, so that no plain text reaches a keeper.
+ */
 function isEncrypted({ parent, isEncrypted: isWanted = false }: NewStore): boolean {
   if (parent === undefined) return isWanted;
   if (cipherOf(parent) !== undefined) return true;

@@ -72,7 +72,8 @@ export function dueInvites(
 
 /**
  * A use of a ticket counts if any closing keeps it, so two closings at once evict nobody. Therefore any node may close
- * a ticket that is over. Its maker need not even sync once the ticket is used up.
+ * a ticket that is over. Its maker need not even sync once the ticket is used up, because no place is left for an
+ * unseen use.
  */
 function isTicketDue(root: Store, facts: Facts, { lacksKeeper }: { lacksKeeper: boolean }): boolean {
   const { system, author } = root;

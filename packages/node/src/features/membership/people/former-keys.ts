@@ -89,7 +89,10 @@ function isRemovedIndividually(system: SystemState, key: PubKey): boolean {
   );
 }
 
-/** Whether the key has gone with its whole person, and no other person has removed any key of that person. */
+/**
+ * Whether the person has left by their own will, and the key has gone with them. No other person may have removed any
+ * of their keys. Callers let such a person return more easily than a removed one.
+ */
 export function hasPersonLeft(system: SystemState, member: PubKey): boolean {
   if (endingsOf(system, member).length === 0 || isOutIndividually(system, member)) return false;
 
@@ -104,17 +107,20 @@ export function hasPersonLeft(system: SystemState, member: PubKey): boolean {
   );
 }
 
-/** Whether the person is out, and a device of theirs has left to delete their account. A later grant outdates that. */
+/**
+ * Whether the person is out, and a device of theirs has left to delete their account. A readmission would then add a
+ * member who cannot sign in. A later grant shows that the person has returned since, so that step down is ignored.
+ */
 export function hasDeletedAccount(system: SystemState, member: PubKey): boolean {
   if (presentKeys(system, member).length > 0) return false;
   const keys = devicesAndRecoveryKeys(system, member);
   const grants = keys.flatMap((key) => system.standingOf(key)?.terms ?? []);
-  const isFinal = ({ id }: Change): boolean => {
+  const isLastingDeletion = ({ id }: Change): boolean => {
     const op = system.op(id as IntentionId)?.op?.op;
     const deletesAccount = op?.oneofKind === "stepDown" && op.stepDown.deletesAccount === true;
     return deletesAccount && grants.every((grant) => compareBytes(grant.id, id) < 0);
   };
-  return keys.some((key) => endingsOf(system, key).some(isFinal));
+  return keys.some((key) => endingsOf(system, key).some(isLastingDeletion));
 }
 
 /**

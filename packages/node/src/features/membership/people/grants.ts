@@ -36,7 +36,8 @@ interface Granting extends Partial<Pick<weaver.Admit, "secretHash" | "name" | "a
   /** The grant has no consent, so the key becomes a person of its own. */
   readonly isAlone?: boolean;
   /**
-   * The key's revocations so far apply to this grant too. By default, the grant *lifts* them: they do not apply to it.
+   * By default, a grant *lifts* the key's revocations so far: they do not apply to it, so a former member is back. With
+   * this flag they still apply, so that, say, an old invite cannot undo a demotion.
    */
   readonly liftsNothing?: boolean;
 }

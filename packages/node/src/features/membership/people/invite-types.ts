@@ -1,7 +1,7 @@
 /**
  * What a caller asks of a new invite, and what it gets. The *newcomer* is the node that joins with it. The feature
- * `joining` makes invites, and `People` asks it for one to add a device. The types are here because `people` is the
- * lower feature, and cannot import from it.
+ * `admitting` makes invites, and `People` asks it for one to add a device. The types are here because `people` is
+ * the lower feature, and cannot import from `admitting`.
  */
 import type { Hash, PubKey } from "@lattice/model";
 import type { Scope } from "@lattice/net";

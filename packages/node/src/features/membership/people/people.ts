@@ -157,7 +157,8 @@ export class People implements NodeFeature {
 
   /** Adds this node's phrase, which must exist, to its person. Returns false if the store does not allow that. */
   async addPhraseTo(root: Store): Promise<boolean> {
-    // A "device-write" is an op about this node's own person, which even a reader may write.
+    // The `gate` returns the reason, if any, why this node may not write now. A "device-write" is an op about this
+    // node's own person, which even a reader may write.
     if (!isMigrated(root) || !root.system.isMember(root.author) || root.gate.check("device-write"))
       return false;
     await addPhrase(root, {
@@ -217,8 +218,8 @@ export class People implements NodeFeature {
   }
 
   /**
-   * A node that has just joined may have used up an invite. If this node has made that invite, it closes it without a
-   * sync.
+   * A newcomer may have used up an invite. If this node has made that invite, it closes it without a sync, because no
+   * honest use is left to wait for.
    */
   onAdmitted(root: Store): Promise<unknown> {
     return this.#closeInvites(root, { isSynced: false });
@@ -265,7 +266,7 @@ export class People implements NodeFeature {
   }
 
   /**
-   * Whether to add the phrase unasked, as after a migration. A phrase that was removed may have leaked. So this is false
+   * Whether to add the phrase unasked, as after a migration. A removed phrase may have leaked. So this is false
    * if the person has ever had any phrase in the store, or if any person has ever had this one.
    */
   #lacksPhrase(root: Store): boolean {
@@ -322,7 +323,7 @@ function devicesWithLowerRole(root: Store): Reason[] {
   });
 }
 
-/** Whether this node's person shows under this name, because of an op that counts. */
+/** Whether this node's person shows under this name, because of an op that no revocation has undone. */
 function hasName({ system, author }: Store, name: string): boolean {
   // The name may also show although a revocation has undone its op. It is then written again.
   const counts =

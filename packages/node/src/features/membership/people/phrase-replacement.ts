@@ -58,6 +58,7 @@ export class PhraseReplacement {
     const { catalog, people } = this.#options;
     const { publicKey: phraseKey } = keysOfPhrase(phrase);
     const old = oldPhrase ? { phrase: oldPhrase, phraseKey: keysOfPhrase(oldPhrase).publicKey } : undefined;
+    // This refuses a node that has an account, because the id of an account follows from its phrase.
     people.assertMayUse(phraseKey);
     const ownRoots = people.roots();
     if (old && !ownRoots.some((root) => canRecoverWith(root, old.phraseKey)))

@@ -1,13 +1,12 @@
 /**
  * Warns admins that an invite for a group has ended, although nobody withdrew it (people.md §3). Such an invite has
- * several `uses`. Users know it as a *link* for a group, and that is what "link" means in this file.
+ * several `uses`.
  *
  * Every removal of a device or a recovery key ends all those invites, because the removed member could use one to
  * return under new keys. Any member can cause that, even by leaving or by removing an old device. Newcomers are then
- * refused, and the link's maker would not know why.
+ * refused, and the invite's maker would not know why.
  *
- * Lowering a member's role ends the links that this member has made or used, because those would give the old role
- * back.
+ * Lowering a member's role ends those that this member has made or used, because they would give the old role back.
  */
 import type { Store } from "@lattice/kernel";
 import { compareBytes, type IntentionId, type PubKey, type Reason } from "@lattice/model";
@@ -25,21 +24,21 @@ import { finalizesStepDown } from "../people/former-keys.ts";
 export function endedGroupInviteWarnings({ system, roster, author }: Store, nowMs: number): Reason[] {
   if (!roster.can(author, "admin")) return [];
 
-  // `links` are the invites for groups that have not expired, and have places left: `usedBy` is empty until the last
-  // place is taken. `revoked` is also true if a removal has ended the link. While any link is still open, new members
-  // can join, so there is no warning.
-  const links = system
+  // An invite that has expired or is full would admit nobody anyway: `usedBy` is empty until the last place is taken.
+  // `revoked` is also true if a removal has ended the invite. While any is still open, new members can join, so there
+  // is no warning.
+  const invites = system
     .invites()
     .filter(({ uses = 1, usedBy, expiresMs }) => uses > 1 && usedBy.length === 0 && expiresMs > nowMs);
-  if (links.length === 0 || links.some(({ revoked }) => !revoked)) return [];
+  if (invites.length === 0 || invites.some(({ revoked }) => !revoked)) return [];
 
-  const demoted = links.flatMap((link) => demotedHolders(system, link, nowMs)).at(-1);
+  const demoted = invites.flatMap((invite) => demotedHolders(system, invite, nowMs)).at(-1);
   if (demoted !== undefined) return [groupInviteEnded(system.personName(demoted), "lower-role")];
 
-  const endsLink = ({ id }: weaver.Revocation): boolean =>
-    links.some(({ key }) => wasOpenAt(system, key as PubKey, id));
+  const endsInvite = ({ id }: weaver.Revocation): boolean =>
+    invites.some(({ key }) => wasOpenAt(system, key as PubKey, id));
   for (const key of system.allKeys()) {
-    const removal = recentRemovals(system, key, nowMs).find(endsLink);
+    const removal = recentRemovals(system, key, nowMs).find(endsInvite);
     if (removal !== undefined)
       return [groupInviteEnded(system.personName(key), endingBy(system, key, removal))];
   }
@@ -57,20 +56,20 @@ function endingBy(system: SystemState, key: PubKey, removal: weaver.Revocation):
   return op?.oneofKind === "revoke" && op.revoke.isOfDevice === true ? "device-removal" : "removal";
 }
 
-/** The maker and the users of a link whose roles were lowered recently, while it was open. */
+/** The maker and the users of an invite whose roles were lowered recently, while it was open. */
 function demotedHolders(
   system: SystemState,
   { key, inviter, users }: weaver.InviteRow,
   nowMs: number,
 ): PubKey[] {
-  const endsLink = ({ id, role, cut }: weaver.Revocation): boolean =>
+  const endsInvite = ({ id, role, cut }: weaver.Revocation): boolean =>
     // A revocation has a `cut` unless the key has given up its role by itself. `role` is the role that remains.
     cut !== undefined &&
     role !== Role.UNSPECIFIED &&
     nowMs - timeOf(id) < CUT_WARNING_MS &&
     wasOpenAt(system, key as PubKey, id);
   return ([inviter, ...users] as PubKey[]).filter((holder) =>
-    grantsOf(system, holder).some(({ revocations }) => revocations.some(endsLink)),
+    grantsOf(system, holder).some(({ revocations }) => revocations.some(endsInvite)),
   );
 }
 
@@ -80,7 +79,7 @@ function demotedHolders(
  */
 function recentRemovals(system: SystemState, key: PubKey, nowMs: number): weaver.Revocation[] {
   // A removal leaves no role, and has a `cut`, which names the key's last writes that count. Without a cut, the key has
-  // only given up its role by itself. That ends no link, and neither does the revocation of another invite.
+  // only given up its role by itself. That ends no invite, and neither does revoking another invite.
   return grantsOf(system, key)
     .flatMap(({ kind, revocations }) => (kind === KeyKind.INVITE ? [] : revocations))
     .filter(({ cut, role }) => cut !== undefined && role === Role.UNSPECIFIED)

@@ -166,8 +166,8 @@ export class Retirements implements NodeFeature {
       .devicesOf(author)
       .filter((key) => equalBytes(grantsOf(system, key)[0]!.by, recoveryKey));
 
-    // The devices that were heard last stay, and so do connected ones, and those whose removal would take other keys
-    // along in any root. Of the rest, only the longest silent are candidates.
+    // A device that may be in use stays: the most recently heard ones, and connected ones. So does one whose removal
+    // would take other keys along in any root. Of the rest, only the longest silent are candidates.
     const isDispensable = ({ key }: HeardDevice): boolean =>
       connector.sessionsWith(key).length === 0 && !roots.some((each) => hasAddedKeys(each, key));
     const notRecent = this.#bySilence(root, recovered).slice(0, -RECENT_DEVICES);

@@ -4,9 +4,9 @@
  *
  * The node raises each store's *level* and *schema*, which are its versions of the protocol and of its type. In a
  * *root*, the store that holds the members, it also withdraws old invites, and completes the admissions that writers
- * have begun. The schema of a store type that an app has defined is raised only once all members have reported a later
- * version. Nothing records the progress: each step follows from the store's state. So a crash loses nothing, and admins
- * can migrate while apart.
+ * have begun. A raise pauses outdated software, so the schema of an app's own type waits until all members have
+ * reported a later one (`dueSchema`). Nothing records the progress: each step follows from the store's state. So a
+ * crash loses nothing, and admins can migrate while apart.
  *
  * The data directory may be an old copy, which lacks some of this node's own writes. A new write would conflict with
  * those. So a store that others hold waits for a sync, or until this node writes to it anyway. It is then *released*.
@@ -66,8 +66,9 @@ export class Migration implements NodeFeature {
     const seqAtOpening = ownSeq();
     const stopListening = store.listen({
       witnessed: () => {
-        // This waits for a new write of this node that is *unsent*: no peer has seen it. Any other write of its own has
-        // come from a peer, or has gone to one. The sync with that peer then releases the store.
+        // After a new write of this node, any conflict has happened already, so waiting protects nothing. A new write
+        // is *unsent*: no peer has seen it. Any other write of its own has come from a peer, or has gone to one. The
+        // sync with that peer then releases the store.
         if (ownSeq() === seqAtOpening || store.history.unsent.isEmpty) return;
         stopListening();
         // A listener must not write, because the store is still reporting the last write.
@@ -138,8 +139,9 @@ export class Migration implements NodeFeature {
   }
 
   /**
-   * A *draft* is a store that is still being created, and its creator raises it. A child store that `isBehind` still
-   * lacks the writes of its peers, who may have migrated it already.
+   * A store waits while it is archived (`use`), while this node is leaving it, and while its state is incomplete for
+   * lack of newer software. A *draft* is a store that is still being created, and its creator raises it. A child store
+   * that `isBehind` still lacks the writes of its peers, who may have migrated it already.
    */
   #mayWrite(store: Store, action: Write): boolean {
     const { catalog, holdings } = this.#options;

@@ -23,8 +23,9 @@ export function redeemedAdmissions(root: Store): weaver.SystemOp["op"][] {
 }
 
 /**
- * Whether the invite's first user is a reader that should be a writer, and was never revoked. The second user of one token
- * stays a reader, and so does one whose invite has become invalid. An admin decides about them.
+ * Whether the invite's first user is a reader that should be a writer. No user has asked for this promotion, so
+ * doubtful cases are left to an admin: the second user of one token, a member that was ever revoked, and an invite that
+ * is withdrawn, was used too late, or whose inviter is no longer an admin.
  */
 function isDue({ system, roster }: Store, invite: InviteState): boolean {
   const member = invite.usedBy as PubKey;
