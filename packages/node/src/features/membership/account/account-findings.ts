@@ -94,8 +94,8 @@ export function teamMissing({ own, joiner }: AccountParts, listed: ListedTeam): 
 }
 
 /**
- * This device has left the team without the person's oldest phrase. To the members, that looks like a sign-out, which a
- * thief could have made. So only an admin can let the device back in.
+ * This device has left the team alone, because taking all devices out needs the person's oldest phrase. To the members,
+ * that looks like a sign-out, which a thief could have made. So only an admin can let the device back in.
  */
 function leftBehind({ ports }: OwnAccount, { name: team }: ListedTeam): Reason {
   const key = shortForm(ports.self);

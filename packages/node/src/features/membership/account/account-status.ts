@@ -110,7 +110,8 @@ export async function accountStatus(parts: AccountParts): Promise<AccountStatus>
   const fileWarnings = await Promise.all(
     unsavedRoots(own, teams).map((root) => absentFileWarnings(own, root)),
   );
-  // No device shows as having everything while a team is not listed yet, or after the account has ended.
+  // Another device may lack a team that is not listed yet, so none shows as having everything then. Nor does any after
+  // the account has ended.
   const accountCopies = own.root && listsAllTeams && !own.whyEnded ? await devicesWithAll(own, own.root) : [];
 
   // The account may have changed during the waits, so its state is read only now. The teams are still those from before

@@ -7,7 +7,8 @@
  * work. `loadRareSteps` loads the files that a web page fetches only on first use.
  *
  * A *root* is the top store of a team or of the account. An account is *implicit* if the node has created it unasked,
- * and the user has not used it as one yet.
+ * and the user has not used it as one yet. In a *move*, this device takes its teams into another account. A phrase
+ * determines its account, so replacing the phrase is a move too.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, toHex, type Hash, type PubKey, type Reason } from "@lattice/model";
@@ -159,7 +160,10 @@ export class Account {
     return newerRecoveryKeys(this.#own.notes, root);
   }
 
-  /** Returns `phrase`, or an earlier account's phrase that it decrypts: whichever is oldest in the root. */
+  /**
+   * Returns `phrase`, or an earlier account's phrase that it decrypts: whichever is oldest in the root. A phrase can
+   * remove only the devices that are younger than it.
+   */
   seniorPhrase(root: Store, phrase: string): string {
     return seniorPhrase(this.#own.notes, root, phrase);
   }

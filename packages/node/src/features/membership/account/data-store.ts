@@ -27,6 +27,7 @@ export function dataChildOf(catalog: StoreCatalog, root: Entry): Entry | undefin
     ({ genesisHash }) => catalog.byGenesis(genesisHash) ?? [],
   );
   // If somebody has given the name to a further child, the child that this node has had first stays the data child.
+  // Otherwise the team's data would seem to vanish.
   return children.length < 2
     ? children[0]
     : catalog.directlyBelow(root).find((each) => children.includes(each));
@@ -48,7 +49,10 @@ export function hasDataChild(catalog: StoreCatalog, root: Entry): boolean {
   return listedDataChildren(catalog, root).length > 0;
 }
 
-/** Makes a root with a data child refuse this node's new data. Writes that are stored or synced still apply. */
+/**
+ * Makes a root with a data child refuse this node's new data, which users would not find there, and which could never
+ * be pruned. Writes that are stored or synced still apply.
+ */
 export function dataChildGuard(catalog: StoreCatalog): NodeFeature {
   return {
     attach(store) {

@@ -2,8 +2,8 @@
  * Removes a lost or stolen device from an account, and then from every team (accounts.md). Driver.
  *
  * The account goes first, so that a thief learns of no further team. Say Ann removes her phone as of Monday, when it
- * was stolen. That *cuts* its writes since then: they lose their effect. The devices that the phone has added go with
- * it, because they may be the thief's. Without a time, they stay.
+ * was stolen. That *cuts* its writes since then: they lose their effect. The devices that the phone has added are
+ * removed too, because they may be the thief's. If Ann gives no time, those devices stay.
  *
  *   in-account → out-of-account → in-teams → written → done
  *

@@ -25,9 +25,9 @@ export async function prepareForNewTeam(tasks: AccountTasks, phrase: string | un
 }
 
 /**
- * Like `prepareForNewTeam`, but uses no network, and resolves with false instead of refusing. That happens if the
- * person already has a phrase, which a new account would need. It also happens if the account has ended, is damaged, or
- * cannot be read yet.
+ * Like `prepareForNewTeam`, for a top-level store (a *root*) that is created without asking the user or waiting for the
+ * network. Instead of refusing, it resolves with false, and the root is created outside the account. That happens if a
+ * new account would need the user to type their phrase, or if the account has ended, is damaged, or cannot be read yet.
  */
 export async function prepareForNewRoot(tasks: AccountTasks): Promise<boolean> {
   const { own } = tasks.parts;

@@ -43,7 +43,7 @@ export class LinkReminders {
     // Without a phrase, there is no recovery. Without a keeper, a recovery needs a member that is online, and that
     // member can make a link then.
     if (keepers.length === 0 || !hasPhrase) return undefined;
-    // An account needs no link, and has the links to its teams.
+    // The phrase itself determines which store the account is, and the account has the links to its teams.
     if (account.isRoot(root) || account.teams().includes(root)) return undefined;
     // One present keeper in the link is enough. Keys have a fixed length, so searching the text finds only whole ones.
     if (keepers.some((keeper) => linked?.includes(keeper))) return undefined;

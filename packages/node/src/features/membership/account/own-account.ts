@@ -78,7 +78,10 @@ export class OwnAccount {
     return store?.isOpen === true && store.roster.wasAdmitted(store.author) ? store : undefined;
   }
 
-  /** The root, if this node may write to it without a user's request. */
+  /**
+   * The root, if this node may write to it without a user's request. It may not once the account has ended, or while
+   * its copy may come from a backup and lack this node's own latest writes.
+   */
   get writableRoot(): Store | undefined {
     const { root } = this;
     return root && mayWriteUnasked(root) && this.whyEnded === undefined ? root : undefined;
@@ -142,9 +145,9 @@ export class OwnAccount {
   }
 
   /**
-   * Whether the node has created the account unasked, along with a root store, and the user has not used it as one. Its
-   * phrase is then still here, and it has had no other device and no private tables. None of its teams keeps its data
-   * in a child.
+   * Whether the account is only a by-product of creating a bare root store, so that the user may not know of it. Any
+   * sign of use ends that: the user has saved the phrase, or the account has had another device or private tables. So
+   * does a team with its data in a child, because that is not a bare root.
    *
    * Such an account gives no warnings unasked, and any account that the user enters replaces it; see `Account.giveWay`.
    */
@@ -254,9 +257,9 @@ export class OwnAccount {
   /** Returns the child of the account with this type, and creates it if necessary. */
   async privateStore(type: string): Promise<Entry> {
     const parent = this.activeRootOrThrow();
-    // The *window* is how long a store keeps old writes. Private data gets that of a team, but an ordered type can have
-    // none. The child's id follows from its window, so the choice must not depend on a hook that the type can add
-    // later.
+    // The *window* is how long a store keeps old writes. Private data gets that of a team. An *ordered* type can have
+    // none, because it may have to apply a late write before pruned ones. `canHaveWindow` is not used, because its
+    // answer can change with a later version of the type, and the child's id follows from its window.
     const windowMs = this.ports.stores.type(type).ordering === undefined ? TEAM_WINDOW_MS : undefined;
     return await this.ports.factory.ensureChild({ parent, name: dataChildName(type), type, windowMs });
   }
@@ -276,6 +279,7 @@ export class OwnAccount {
     return this.#runningSignOutCount > 0 ? this.#whyEndedBeforeSignOut : undefined;
   }
 
+  /** A sign-out's steps look like a removal. This saves the state before them, so that no false warning shows. */
   async whileSigningOut(work: () => Promise<void>): Promise<void> {
     if (this.#runningSignOutCount === 0) this.#whyEndedBeforeSignOut = this.whyEnded;
     this.#runningSignOutCount += 1;

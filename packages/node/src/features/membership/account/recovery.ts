@@ -65,7 +65,8 @@ async function runRecovery(
   const verdict = planRecovery(factsOf(own, copy, keeper));
   const mustJoin = verdict !== "inside";
   if (mustJoin) {
-    // The phrase is not mistyped if this node has a copy of its account, or if one of its teams has that phrase.
+    // If the join fails, its error should not make the user doubt a good phrase. The phrase is not mistyped if this
+    // node has a copy of its account, or if one of its teams has that phrase.
     const isPhraseRight =
       copy !== undefined || own.otherRoots().some((root) => canRecoverWith(root, phraseKey));
     const enter = entryWithPhrase(tasks, { genesis, isPhraseRight }, { ...choices, phrase, onLoss });

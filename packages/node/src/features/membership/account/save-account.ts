@@ -4,7 +4,7 @@
  *
  * This serves a node with stores from before it had an account. The node then finds or creates one. It also repairs an
  * account. It finishes a *move* of this device from another account, if a crash has interrupted that. And it lists
- * again the teams that only a removed device has added.
+ * again the teams that only a removed device has added. Those may be a thief's, so they have a warning until then.
  */
 import type { Store } from "@lattice/kernel";
 import { coded, type Reason } from "@lattice/model";

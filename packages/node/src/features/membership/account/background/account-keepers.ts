@@ -4,8 +4,10 @@
  *
  * A keeper usually holds a store only for those who show a token. A new user has no token, so a keeper also holds an
  * account as the *guest* of a team that it holds. That team is the *host*. In the background, this class offers the
- * account to the keepers of its teams, and takes it from keepers that have none of its teams. It also repeats its
- * requests, which *renews* the guest. A keeper holds only two guests for each person, and prefers the one renewed last.
+ * account to the keepers of its teams, and takes it from keepers that have none of its teams.
+ *
+ * It also repeats its requests, which *renews* the guest. A keeper holds only two guests for each person, and prefers
+ * the one renewed last. So an account that is in use outlasts those that the person has given up.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, equalBytes, reasonOf, toHex, type PubKey, type Reason } from "@lattice/model";

@@ -1,10 +1,13 @@
 /**
- * What a device writes without a user's request, so that its account and its teams stay in step (accounts.md).
+ * What a device writes without a user's request, so that each device of an account gets all its teams (accounts.md).
+ * `AccountTasks` calls this class after every change, so each step first checks whether it is due.
  *
- * The device writes *consents* to the account: signatures that let the person's other devices admit it to teams. It
- * also writes a *listing* for each new team: a note with a link, which it renews when the link is outdated. And it
- * admits the other devices to the teams. `AccountTasks` calls this class after every change, so each step first checks
- * whether it is due.
+ * The device writes *consents* to the account: signatures that let the person's other devices admit it to teams. With
+ * their consents, it admits them in turn.
+ *
+ * It also writes a *listing* of each new team to the account. The listing has a *link*, which says where another device
+ * or a recovery can fetch the team. The link is renewed when the team changes keepers, or it would lead to the old
+ * ones. It is also renewed after a removal, so that a recovery can refuse a copy that hides the removal.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes } from "@lattice/model";
@@ -41,8 +44,8 @@ export class AutomaticWrites {
     if (root === undefined) return;
 
     await this.#adoptPhraseAndName(root);
-    // The name is published before the consents, because the device that has linked this one shows that name as soon as
-    // a consent arrives.
+    // The device that has added this one to the account shows this one's name as soon as a consent arrives. So the name
+    // is published first.
     await own.ports.name.publish(root);
     await writeConsents(own);
 
@@ -51,15 +54,16 @@ export class AutomaticWrites {
     for (const genesisHash of enteringTeams(inventory)) {
       const team = own.storeOf(genesisHash);
       if (team === undefined || !this.#isReadyToList(team)) continue;
-      // The listing names the account's present devices, because this node may admit those to the team.
+      // The listing names the account's present devices, which lets this node admit them to the team.
       await listTeam(own, team, own.devices);
       await setEntering(inventory, genesisHash, false);
     }
 
     for (const team of own.teams()) {
-      if (this.#knowsRemovals(root)) await admitDevices(own, team);
+      if (this.#hasHeardOfRemovals(root)) await admitDevices(own, team);
       if (this.#isRenewalDue(team)) await renewListing(own, team);
-      // The person is in the team, so this device no longer waits for a readmission.
+      // An *absence* records that this device has left the team or was refused, so that it fetches the team again once
+      // it is let back in. The device is a member now, so that record is cleared.
       if (own.isActive(team)) await setAbsence(inventory, team.genesisHash, undefined);
     }
   }
@@ -82,8 +86,8 @@ export class AutomaticWrites {
   }
 
   /**
-   * A copy without keys comes from a join that has not finished. A *draft* is a team that is still being created: a
-   * crash would remove it, and the account would then miss that team permanently.
+   * A copy without keys comes from a join that has not finished. A *draft* is a team that is still being created, and a
+   * crash would remove it. A listing cannot be erased, so the account would then list a team that nobody has.
    */
   #isReadyToList(team: Store): boolean {
     const own = this.#own;
@@ -94,7 +98,7 @@ export class AutomaticWrites {
    * A device that was offline must hear which devices the account has removed before it admits any. A thief's device
    * would hide those removals. So if the account has a keeper, only a sync with a keeper counts.
    */
-  #knowsRemovals(root: Store): boolean {
+  #hasHeardOfRemovals(root: Store): boolean {
     const { connector, membership } = this.#own.ports;
     const hasKeeper = membership.keepersOf(root).length > 0;
     return connector

@@ -19,6 +19,7 @@ import { removeEntry } from "./discard-account.ts";
 /** The caller must be inside `own.inTurn`. */
 export async function createUnlessPresent(own: OwnAccount, givenPhrase?: string): Promise<Store> {
   const { people } = own.ports;
+  // A failed creation of a team discards its new account, unless this count shows that another call needs it.
   own.countRequest();
   // A copy that is not open must not be replaced. The calls below then throw the reason.
   const exists = own.root !== undefined || own.whyClosed !== undefined;
@@ -30,7 +31,7 @@ export async function createUnlessPresent(own: OwnAccount, givenPhrase?: string)
   // An unsaved phrase without a root remains from an attempt that has failed, and is used again.
   const phrase = givenPhrase ?? own.phrase.unsaved ?? (await people.newPhrase());
   const { publicKey } = keysOfPhrase(phrase);
-  // A node that already uses a phrase for its stores must use the same one for its account.
+  // One phrase must bring back everything, so the account gets the one that this node already uses for its stores.
   const { phraseKey = publicKey } = people;
   if (!equalBytes(phraseKey, publicKey)) {
     if (givenPhrase === undefined) throw needsExistingPhrase();

@@ -5,7 +5,8 @@
  *
  * A note is *cut* if its author was removed as of a time before the note. Say Ann removes her stolen phone as of
  * Monday. That cuts the thief's notes, but also her own listing from Tuesday morning. So a cut listing still leads to
- * its team, and a cut phrase key or former phrase still counts. Other cut notes have no effect.
+ * its team, and a cut phrase key or former phrase still counts. Other cut notes have no effect, or the thief could hide
+ * a team by noting that Ann has left it.
  */
 import type { Store } from "@lattice/kernel";
 import { bytesKey, compareBytes, type Hash, type PubKey } from "@lattice/model";

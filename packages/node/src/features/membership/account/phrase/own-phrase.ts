@@ -1,11 +1,12 @@
 /**
  * The recovery phrase of this node's account: whether given words are that phrase, and whether the user has it.
  *
- * A phrase that this device has generated is *unsaved*: it stays in the settings until the user has typed it back.
- * After that, the device has only the phrase's public key, and its *evidence* of how the user has the words.
+ * A phrase that this device has generated is *unsaved*: it stays in the settings until the user has typed it back. The
+ * device then deletes it, because a thief would get it too. It keeps only the public key, and its *evidence* of how the
+ * user has the phrase: as `words`, in a `synced-passkey`, in a `bound-passkey`, or not at all (`lost`).
  *
- * A passkey can hold the phrase too. It is *synced* if a password manager backs it up, and otherwise *bound* to one
- * device, and lost with it.
+ * A passkey is *synced* if a password manager backs it up. Otherwise it is *bound* to one device, and lost with it. An
+ * app passes a passkey's phrase to later calls as plain text, so this class must remember where it may be from.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, type Hash, type Reason } from "@lattice/model";
@@ -43,7 +44,10 @@ interface AccountCopy {
 export class OwnPhrase {
   readonly #account: AccountCopy;
   readonly #inventory: Inventory;
-  /** The accounts whose phrase has last come from a bound passkey. A restart forgets this. */
+  /**
+   * The accounts whose phrase has last come from a bound passkey. This doubt concerns only the text that the app has
+   * just read, so it is not saved. After a restart, the evidence alone decides, even if the app still has that text.
+   */
   readonly #readWithBoundPasskey = new WeakSet<Store>();
 
   constructor(account: AccountCopy, inventory: Inventory) {
@@ -72,7 +76,9 @@ export class OwnPhrase {
     return this.#readWithBoundPasskey.has(root) || this.evidence === "bound-passkey";
   }
 
-  /** Set if the user may not have the phrase after the loss of their devices. */
+  /**
+   * Set if the user may not have the phrase after the loss of their devices. Words and a synced passkey outlast that.
+   */
   get whyUnsaved(): Reason | undefined {
     if (this.unsaved !== undefined) return PHRASE_UNSAVED;
     const evidence = this.evidence;
@@ -84,6 +90,7 @@ export class OwnPhrase {
   assert(phrase: string): void {
     const { publicKey } = keysOfPhrase(phrase);
     if (isPhraseKeyOf(this.#account.rootOrThrow(), publicKey)) return;
+    // An earlier phrase, or one that another device has made since, is not a typing mistake, and needs other advice.
     const isFormer = this.#account.notes.formerPhrases.some((each) => equalBytes(each.phraseKey, publicKey));
     throw wrongPhrase(isFormer ? FORMER_PHRASE : mayBeNewer(OTHER_PHRASE, FOLLOW_PHRASE));
   }
@@ -97,16 +104,21 @@ export class OwnPhrase {
     await this.deleteUnsaved();
   }
 
-  /** Like `confirm`, for a phrase that another call was given. It does nothing if the phrase may be from a passkey. */
+  /**
+   * Like `confirm`, for a phrase that another call was given, such as a recovery. A phrase from any passkey does not
+   * show that the user has the words, so it confirms nothing.
+   */
   async confirmIfTyped(phrase: string): Promise<void> {
     this.assert(phrase);
-    const mayBeUntyped = mayBeFromPasskey(this.#inventory, this.#account.rootOrThrow().genesisHash);
-    if (!mayBeUntyped && !this.mayBeFromBoundPasskey) await this.confirm(phrase);
+    const isPasskeyInEvidence = mayBeFromPasskey(this.#inventory, this.#account.rootOrThrow().genesisHash);
+    // The second check adds a bound passkey that was read after the sign-in, which the evidence does not show.
+    if (!isPasskeyInEvidence && !this.mayBeFromBoundPasskey) await this.confirm(phrase);
   }
 
   /**
-   * Remembers that a passkey has given the phrase of an account. A bound passkey is saved as evidence only at a
-   * sign-in. A device that has the account has evidence already, and using a bound passkey does not disprove that.
+   * Remembers that a passkey has given the phrase of an account. A bound passkey becomes evidence only at a sign-in,
+   * when the device does not have the account yet. Later, it must not replace the evidence: a user who picks a security
+   * key once still has their words or their synced passkey.
    */
   async notePasskey(genesisHash: Hash, isSynced: boolean): Promise<void> {
     const { root } = this.#account;
