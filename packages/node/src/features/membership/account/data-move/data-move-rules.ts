@@ -35,7 +35,8 @@ export function turnOf({ mayWrite, isPartial, merges, isCaretaker }: NodeFacts):
   if (!mayWrite) return "never";
   // A partly fetched child may lack the notes of earlier moves, so their writes would move again.
   if (isPartial) return "later";
-  // Two nodes that repeat a write while apart would double it, so only one may. A merge can repair that.
+  // Two nodes that repeat a write while apart would double it, so only one may. A merge repairs doubles, so any writer
+  // may merge.
   return merges || isCaretaker ? "now" : "never";
 }
 
@@ -50,7 +51,10 @@ export interface WriteFacts {
   readonly merges: boolean;
 }
 
-/** Says why a move must look at a write of the root, if it must. Only a merge can repair a cut or doubled one. */
+/**
+ * Says why a move must look at a write of the root: it is `due` to be copied, was `doubled`, or is `cut`, so that its
+ * copy must be taken back. Only a merge can repair the last two.
+ */
 export function kindOf(write: WriteFacts): MovedOp<object>["kind"] | undefined {
   if (write.isCut) return write.merges && !write.isTakenBack ? "cut" : undefined;
   if (write.moveCount === 0) return "due";

@@ -52,7 +52,10 @@ export class DataMover implements NodeFeature {
     this.#ports = ports;
   }
 
-  /** Waits for the move in this store's team, but never for other nodes, and never rejects. Undefined if none runs. */
+  /**
+   * Calls on a team's data wait for this, so that they miss nothing that is about to move. It never waits for other
+   * nodes, and never rejects. Undefined if no move runs.
+   */
   whenMoved(store: Store): Promise<void> | undefined {
     const isFirst = !this.#awaitedStores.has(store);
     if (!isFirst && this.#latestMoves.size === 0) return undefined;
@@ -158,7 +161,10 @@ export class DataMover implements NodeFeature {
     return isDone;
   }
 
-  /** Moves what the role of this node allows. */
+  /**
+   * Moves what the role of this node allows. It waits while a store is partly fetched, because the child may then lack
+   * the records of earlier moves, whose writes would move again.
+   */
   async #moveOwnShare(team: TeamStores): Promise<boolean> {
     const { files, partialJoins, pruning } = this.#ports;
     const { root, child } = team;
@@ -193,7 +199,9 @@ export class DataMover implements NodeFeature {
     }
   }
 
-  /** Undefined unless both stores are open, and the root has data. */
+  /**
+   * Undefined unless both stores are open, and the root has data. A *draft*, which is still being created, is skipped.
+   */
   #teamWithData(id: StoreId): TeamStores | undefined {
     const { catalog } = this.#ports;
     const entry = catalog.get(id);

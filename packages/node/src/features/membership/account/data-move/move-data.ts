@@ -64,7 +64,7 @@ export async function moveData(team: TeamStores, options: MoveOptions): Promise<
 
   const notes = new MoveNotes(root, child);
   const steps = writesToMove(team, notes);
-  // A file that the root no longer shows is not needed.
+  // A write waits for its files, except those that the root no longer shows, because the child will not need them.
   const shown = new Set(files?.source.referenced().map(({ hash }) => bytesKey(hash)));
   const lacksFile = ({ kind, payload }: Step): boolean =>
     kind === "due" && hashesIn(payload).some((hash) => shown.has(hash) && !newHashes.has(hash));
@@ -73,6 +73,7 @@ export async function moveData(team: TeamStores, options: MoveOptions): Promise<
     lacksFile: lacksFile(step),
     neededSchema: step.schema ?? child.type.schemaOf?.(step.payload) ?? child.type.schema,
   }));
+  // A write also waits until the child has its schema. The outcome then makes the caller try again.
   const { ready, outcome } = readyWrites(writes, {
     schema: child.system.schemaNow(),
     isSoleAdmin: child.roster.isSoleAdmin,
@@ -122,8 +123,9 @@ function cutPayloadOf({ type }: Store, intention: Intention): object | undefined
 }
 
 /**
- * A copy is this node's write, so a move must not bypass the type's rules on who may write what. If the type has such
- * rules, a writer moves only its own writes, and only those that its role allows now. An admin moves all.
+ * A copy is this node's write, so a move must not bypass the type's rules on who may write what. In a type that merges
+ * and has no such rules, a writer could set any value anyway. In any other, a writer moves only its own writes, and
+ * only those that its role allows now. An admin moves all.
  */
 function mayMove({ child }: TeamStores, op: Intention & { readonly payload: object }): boolean {
   const { roster, author, type } = child;

@@ -48,6 +48,7 @@ export async function deleteAccount(parts: AccountParts, request: LeaveRequest):
   const { own } = parts;
   const account = await accountFacts(own, request);
   const verdict = judgeAccount(account, request);
+  // The account has ended for this device, so only its copies are left to delete.
   if (verdict === "clean-up") {
     const remaining = [
       ...(account.isDestroyed ? [] : [DEVICE_REMOVED]),
@@ -56,6 +57,7 @@ export async function deleteAccount(parts: AccountParts, request: LeaveRequest):
     const warnings = await deleteCopies(own, request);
     return [...remaining.map((text) => coded("account-not-deleted", {}, text)), ...warnings];
   }
+  // Any other verdict is a refusal, for example because data would be lost, or a move is unfinished.
   if (verdict !== "end-all") throw deletionError(verdict);
 
   const plan = await planDeletion(parts, request);
@@ -93,7 +95,7 @@ async function accountFacts(own: OwnAccount, request: LeaveRequest): Promise<Acc
 async function endAll(own: OwnAccount, plan: DeletionPlan, request: LeaveRequest): Promise<void> {
   const { catalog, lifecycle } = own.ports;
   for (const team of plan.toLeave) {
-    // The checks of the plan run again, because the person's other devices may have written since.
+    // `leaveAsPerson` repeats the checks of the plan, because the person's other devices may have written since.
     await leaveAsPerson(own, own.storeOf(team)!, { ...request, deletesAccount: true });
     await noteTeamGone(own, team);
   }
@@ -110,7 +112,8 @@ async function deleteCopies(own: OwnAccount, request: LeaveRequest): Promise<Rea
   // This includes the teams that are noted as gone, whose copies are still here.
   const listed = [...own.notes.teams.values()].map(({ genesisHash }) => genesisHash);
   const teams = listed.flatMap((team) => own.storeOf(team) ?? []);
-  // This device is still an active member of these teams, so it keeps their copies, and warns of them.
+  // This device is still a member of these teams, for example because `force` has skipped one that could not sync. So
+  // it keeps their copies, and warns of them.
   const keptTeams = teams.filter((root) => own.isActive(root));
   const ended = [...teams, ...formerAccountCopies(own)].filter((root) => !own.isActive(root));
 
@@ -124,7 +127,7 @@ async function deleteCopies(own: OwnAccount, request: LeaveRequest): Promise<Rea
   await assertNoStrandedData(own, request);
 
   for (const root of ended) await removeCopy(own, root);
-  // This also drops the invites with which the device has asked to come back.
+  // An *absence* is a local mark that makes the device try to get back into a team. Clearing it ends those attempts.
   for (const team of [...listed, ...enteringTeams(inventory)]) await setAbsence(inventory, team, undefined);
   // The phrase goes before the account's copy. If a crash left only the phrase, the next account would be created from
   // it, and so would be the deleted one again.

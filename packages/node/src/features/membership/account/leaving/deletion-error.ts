@@ -1,4 +1,7 @@
-/** Puts a refusal to delete an account into words, with what the user can do about it. */
+/**
+ * Puts a refusal to delete an account into words, with what the user can do about it. A deletion is refused if it would
+ * lose data that only this device has, or leave the person in a team or in another account.
+ */
 import { advice, coded, LatticeError, reason, type Reason } from "@lattice/model";
 import { risksText } from "../../../copies/custody/risk.ts";
 import { FOLLOW_PHRASE } from "../../members/newer-phrase.ts";
@@ -18,6 +21,7 @@ function reasonFor(refusal: DeletionRefusal): Reason {
       return MOVE_UNFINISHED;
     case "unsent-rows":
       return UNSENT_ROWS;
+    // The device took itself for removed, so the user expected to clean up only this device. A sync has refuted that.
     case "not-removed":
       return reason`this device is in the account after all, and nothing was deleted: to end the account on all your devices, ${advice("delete-account", "delete it")} again`;
     case "stranded": {

@@ -51,7 +51,7 @@ export async function planDeletion(parts: AccountParts, request: LeaveRequest): 
   own.rootOrThrow().gate.assert("system-write");
 
   const listed = [...own.notes.teams.values()];
-  // A team's keepers may know that it has removed this device.
+  // A team may have removed this device, which must then enter it again. The team's keepers would know that.
   await Promise.all(listed.map(({ genesisHash }) => askKeepers(own, genesisHash)));
   const absentTeamWarnings = await Promise.all(
     listed.map((team) => enterToLeave(parts, team, { ...request, phrase })),
@@ -60,6 +60,7 @@ export async function planDeletion(parts: AccountParts, request: LeaveRequest): 
   await assertNoStrandedData(own, request);
   const newerAccountWarnings = checkNewerAccount(own, teams, request);
   const teamsTo = (fate: Fate): Store[] => teams.filter((root) => fateOfTeam(root) === fate);
+  // A team with other people is left. Any other is destroyed if the person owns it, and otherwise stays as it is.
   const shared = teamsTo("leave");
   for (const root of shared) await assertMayLeave(own, root, request);
   const owned = teamsTo("destroy");
@@ -77,7 +78,7 @@ function fateOfTeam(root: Store): Fate {
   return fateOf({ hasOtherPeople: hasOtherPeople(root), isOwner: root.roster.can(root.author, "own") });
 }
 
-/** Throws if a team that this device is out of has data that may exist only here. */
+/** Throws if data is *stranded*: it may exist only here, in a team that this device is out of. */
 export async function assertNoStrandedData(own: OwnAccount, request: LeaveRequest): Promise<void> {
   const refusal = judgeStranded(await strandedUnlessForced(own, request), request);
   if (refusal !== undefined) throw deletionError(refusal);
@@ -103,7 +104,7 @@ function checkNewerAccount(own: OwnAccount, teams: readonly Store[], request: Le
   return verdict === "may-remain" ? [NEWER_NOT_DELETED] : [];
 }
 
-/** The active teams whose present members this device knows. */
+/** The active teams that have synced. An outdated copy may hide a new member, so its team is not left or destroyed. */
 async function syncedTeams(own: OwnAccount, request: LeaveRequest): Promise<Store[]> {
   const teams = own.teams();
   const areSynced = await Promise.all(teams.map((root) => syncBeforeEnding(own, root, request)));
@@ -130,6 +131,7 @@ async function syncBeforeEnding(own: OwnAccount, root: Store, request: LeaveRequ
     hasOtherPeople: hasOtherPeople(current),
   };
   let verdict = judgeSync(sync, request);
+  // A root without other people would be destroyed, and any one keeper may know of somebody who has just joined.
   if (verdict === "ask-all-keepers") {
     const hasReachedAllKeepers = await own.encryption.keepers.tell(current);
     verdict = judgeSync({ ...sync, hasReachedAllKeepers }, request);

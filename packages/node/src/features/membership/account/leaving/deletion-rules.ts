@@ -40,8 +40,8 @@ export function judgeAccount(
     if (!account.isOutside) return { kind: "not-removed" };
     if (account.hasUnsentRows && choices.force !== true) return { kind: "unsent-rows" };
   }
-  // This comes before the checks that need a peer. A user who answered those with `force` would otherwise lose this
-  // data without ever having been told of it.
+  // Stranded data is checked before anything that needs a peer. Otherwise a user who forces the deletion because a peer
+  // is unreachable would lose that data without having been told of it.
   const refusal = judgeStranded(account.stranded, choices);
   if (refusal !== undefined) return refusal;
   if (account.isDestroyed || account.isOutside) return "clean-up";

@@ -48,10 +48,11 @@ export async function deliverEnding(own: OwnAccount, root: Store, signal: AbortS
   });
   if (step === "none") return true;
   if (step === "leave-again") {
-    // Repeating `leave` only syncs again, and waits briefly for a confirmation.
+    // No member has confirmed the departure yet. Repeating `leave` only syncs again, and waits briefly for that.
     await departures.leave(root, { signal });
     return !isLeaving();
   }
+  // This device has destroyed the root. It sends that to the keepers, or to the members if no keeper takes writes.
   await (step === "tell-keepers" ? own.encryption.keepers.tell(root) : custody.catchUp(root, signal));
   return !holdings.hasUnsentWrites(root);
 }

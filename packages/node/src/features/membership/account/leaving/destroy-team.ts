@@ -18,7 +18,7 @@ export async function destroyTeam(own: OwnAccount, team: Hash, signal: AbortSign
     if (root !== undefined) return root;
     throw new LatticeError("failed-precondition", "the team is not open on this device");
   };
-  // The keepers may know that this device is no longer an owner.
+  // `tell` syncs with the keepers, which may know that this device is no longer an owner.
   await keepers.tell(openRoot());
   const root = openRoot();
   const name = teamName(root);
@@ -28,7 +28,7 @@ export async function destroyTeam(own: OwnAccount, team: Hash, signal: AbortSign
   }
 
   await lifecycle.setStatus(catalog.entryOf(root)!, "destroyed");
-  // An account that has ended takes no more notes.
+  // An account that is deleted or archived, or has removed this device, takes no change of its list.
   if (own.whyEnded === undefined) await noteTeamGone(own, team);
 
   return await announceDestruction(own, root, signal);

@@ -51,6 +51,7 @@ export async function enterFormerAccounts(
   const copiesBefore = formerAccountCopies(own);
   const phrases = request.phrase === undefined ? [] : phrasesToJoinWith(own.notes, request.phrase);
   const phraseKeys = formerPhraseKeys(own);
+  // A thief can note any number of former accounts, so only the first few are tried.
   const tried = phraseKeys.slice(0, FORMER_ACCOUNTS_MAX);
   const outcomes = await Promise.all(
     tried.map((key) => enterFormerAccount(own, key, { phrases, signal: request.signal })),
@@ -62,11 +63,11 @@ export async function enterFormerAccounts(
   );
   const isRefused = request.signal.aborted || verdict.kind !== "go-on";
 
-  // A copy that will not be destroyed is removed again, unless it was here before. It would show as a store that the
-  // account lacks.
-  const needed = isRefused ? copiesBefore : [...copiesBefore, ...roots];
+  // A copy that will not be destroyed is removed again, unless it was here before. The status would otherwise report it
+  // as a store that the account does not list.
+  const copiesToKeep = isRefused ? copiesBefore : [...copiesBefore, ...roots];
   for (const copy of formerAccountCopies(own))
-    if (!needed.some(({ genesisHash }) => equalBytes(genesisHash, copy.genesisHash)))
+    if (!copiesToKeep.some(({ genesisHash }) => equalBytes(genesisHash, copy.genesisHash)))
       await removeCopy(own, copy);
   request.signal.throwIfAborted();
   if (verdict.kind !== "go-on") throw deletionError(verdict);
@@ -116,6 +117,7 @@ export async function enterFormerAccount(
       }
     }
   }
+  // An *abandoned* account has no keeper, and all its devices have moved. So nobody is expected to have it.
   return { kind: search.isAbandoned ? "gone" : "out-of-reach" };
 }
 

@@ -25,7 +25,10 @@ interface NotedLink {
   readonly isCut: boolean;
 }
 
-/** Says where to look for the former account of a phrase key. Undefined if not even its genesis is known. */
+/**
+ * Says where to look for the former account of a phrase key. Undefined if not even its genesis is known. The account is
+ * *abandoned* if the links show that it has no holders.
+ */
 export function planSearch(
   own: OwnAccount,
   phraseKey: Uint8Array,
@@ -90,9 +93,9 @@ function notedLinks(own: OwnAccount, phraseKey: Uint8Array): NotedLink[] {
  */
 function hasNoHolders({ devices }: OwnAccount, noted: readonly NotedLink[]): boolean {
   const isTrusted = ({ author, isCut }: NotedLink): boolean => !isCut && includesBytes(devices, author);
-  const isEmpty = ({ link }: NotedLink): boolean =>
+  const namesOnlyMovedDevices = ({ link }: NotedLink): boolean =>
     link.members.every(({ peer }) => includesBytes(devices, peer));
-  return noted.some(isTrusted) && noted.every(isEmpty);
+  return noted.some(isTrusted) && noted.every(namesOnlyMovedDevices);
 }
 
 function genuineLink(text: string, phraseKey: Uint8Array): Link | undefined {

@@ -53,7 +53,10 @@ async function removeOtherKeys(
 ): Promise<boolean> {
   const { force = false, isDryRun, signal } = request;
   const remover = chooseRemover(rankFacts(own, root), request);
+  // A team must keep an owner.
   if (remover === "only-owner") throw onlyOwner(root);
+  // The account's phrase signs if it is older than this device. Otherwise this device does, or another phrase that the
+  // user has given. With `isPartial`, keys that are older than the signer stay, instead of causing an error.
   const { by, isPartial } = remover;
   // The person may have a phrase in this team that is not the account's. So `given` is not checked against the account,
   // as the result of `phraseFor` is.

@@ -33,17 +33,22 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
 
   await askKeepers(own, team);
   let keyWarnings: Reason[] = [];
+  // The account lists the team, but this device has no usable copy.
   if (isMissing(teamFacts(own, team))) {
     const phrase = phraseFor(own, request, "leaving a team");
     keyWarnings = await enterToLeave(parts, own.listed({ genesisHash: team })!, { ...request, phrase });
   }
 
   const step = leavingStep(teamFacts(own, team), request);
-  // Each step except "none" implies a copy.
+  // Each step except "none" implies a copy. "none" means that this device has nothing to remove, or that `force` only
+  // takes the team off the list.
   const copy = own.storeOf(team)!;
+  // This device is out of the team and can remove nobody, but the person's other keys may still be in.
   if (step === "refuse") throw shutOutError(copy);
+  // This device has left earlier, and only phrases that the user has lost are still in.
   if (step === "name-remaining-keys") keyWarnings = remainingKeyWarnings(own, copy);
   let circleWarnings: Reason[] = [];
+  // This device is a member.
   if (step === "remove-keys") {
     const ownKeys = presentKeys(copy.system, copy.author);
     keyWarnings = await leaveAsPerson(own, copy, request);
@@ -51,10 +56,11 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
   }
 
   const root = own.storeOf(team);
-  // If another device of the account stays in the team, that device still needs the team on the list.
-  const staysOnOtherDevice =
-    keyWarnings.length > 0 && otherDevices(own).some((key) => root?.system.isMember(key));
-  // "left" is a mark on this device alone, so the account's list does not change.
+  // A device that is older than the removing key stays in the team, and still needs it on the account's list. Only a
+  // warning shows that a key has stayed, because the copy may be outdated if this device was out already.
+  const hasKeysLeft = keyWarnings.length > 0;
+  const staysOnOtherDevice = hasKeysLeft && otherDevices(own).some((key) => root?.system.isMember(key));
+  // The mark "left" is local. It makes this device try to fetch the team while it is listed, in case of a readmission.
   if (staysOnOtherDevice) await setAbsence(own.ports.inventory, team, "left");
   else await noteTeamGone(own, team);
 
@@ -85,7 +91,10 @@ async function circlesLeftBehind(
   });
 }
 
-/** The keepers may know that the team has removed this device, or contradict a member who claims so. */
+/**
+ * Syncs with the keepers (`tell`). They may know that the team has removed this device, or contradict a member who
+ * claims so. A device that is "out" has no copy, or nothing left to remove, and so need not ask.
+ */
 export async function askKeepers(own: OwnAccount, team: Hash): Promise<void> {
   if (placeInCopy(teamFacts(own, team)) !== "out") await own.encryption.keepers.tell(own.storeOf(team)!);
 }
@@ -119,7 +128,7 @@ export async function noteTeamGone(own: OwnAccount, genesisHash: Hash): Promise<
   if (!own.hasTeam({ genesisHash })) return;
   // A `parting` is the account's note that a team is gone.
   await own.write({ oneofKind: "parting", parting: genesisHash });
-  // With this mark, the device fetches the team again if another device puts it back on the list.
+  // The mark "left" makes this device fetch the team again if another device puts it back on the list.
   await setAbsence(inventory, genesisHash, "left");
   await own.encryption.keepers.tell(own.rootOrThrow());
 }

@@ -63,10 +63,10 @@ export function judgeEntry(
   { failure, wasPersonOut }: EntryFacts,
   choices: LeaveChoices,
 ): "go-on" | "keys-remain" | "refuse" {
-  // A shut-out device cannot remove the person's other keys. That does not matter if it has removed all that it could.
+  // A shut-out device cannot remove the person's other keys. That does not matter if only lost phrases remain.
   const isBlocked = placeInCopy(team) === "shut-out" && !hasLeftAsFarAsPossible(team, choices);
   if (!isMissing(team) && !isBlocked) return "go-on";
-  // A former member has no keys left to take out.
+  // A former member has no keys left to take out. A user who has lost the phrase cannot enter, and is only warned.
   if (failure === undefined) return wasPersonOut ? "go-on" : "keys-remain";
   if (failure === "former-member") return "go-on";
   return choices.force === true ? "keys-remain" : "refuse";
@@ -116,6 +116,7 @@ export function chooseRemover(rank: RankFacts, { withoutPhrase }: LeaveChoices):
   if (rank.isOnlyOwner) return "only-owner";
   // The phrase outranks this device, but perhaps not an older one, which then stays.
   if (rank.phrase === "older") return { by: "account-phrase", isPartial: true };
+  // A younger phrase can remove no key that this device cannot, so the user is not asked for it.
   if (rank.phrase === "younger" || withoutPhrase === true) return { by: "device", isPartial: true };
   // The account's phrase is not in this team, but the person may have another one there. Nothing has asked the user for
   // it yet. So a key that outranks the remover makes leaving fail, with an error that says what would remove it.

@@ -50,10 +50,10 @@ function judgeActive(facts: ActiveAccount): SignOutRefusal | undefined {
   // If a team has removed the whole person, the phrase does not bring it back, and this copy may be the last one with
   // some writes. With `isHandedOver`, the device has left by itself and members hold its writes, as after a sign-out
   // that broke off.
-  const lost = facts.teams.find(
+  const endedTeam = facts.teams.find(
     (team) => team.listing === "present" && team.hasUsableCopy && team.isOutside && !team.isHandedOver,
   );
-  if (lost !== undefined) return { kind: "out-of-team", team: lost.name };
+  if (endedTeam !== undefined) return { kind: "out-of-team", team: endedTeam.name };
 
   // The user may have deleted the passkey since this device last read it. This rule comes last, so that nobody is asked
   // for a passkey and then refused.
@@ -64,7 +64,8 @@ function judgeActive(facts: ActiveAccount): SignOutRefusal | undefined {
 function preventsSignOut(gap: Gap["kind"], isPhraseProven: boolean): boolean {
   // This device lacks the team, so it has nothing of it to lose.
   if (gap === "missing") return false;
-  // The data is in a team that this device is out of, which has a rule of its own.
+  // The data is in a team that this device is out of. `judgeActive` refuses if that team is listed, and the deletion of
+  // the copy checks the others.
   if (gap === "stranded") return false;
   // This gap says that the user may not have the phrase, which a proven one refutes.
   if (gap === "phrase") return !isPhraseProven;

@@ -21,7 +21,7 @@ import { hasUnsentRows, UNSENT_ROWS } from "./unsent-data.ts";
 
 const FORCE = advice("force", "force it");
 
-/** Throws unless the recovery phrase and a keeper bring back all that this device has of it. It changes nothing. */
+/** Throws unless the phrase and a keeper bring back all that this device has of the account. It changes nothing. */
 export async function assertMaySignOut(
   parts: AccountParts,
   signal: AbortSignal,
@@ -39,6 +39,7 @@ async function signOutFacts(
   const { own } = parts;
   const account = own.isMoving ? "moving" : stateOf(own);
   if (account === "ended") return { account, hasUnsentRows: await hasUnsentRows(own) };
+  // An unused account has nothing to lose, a leaving one has passed these checks before, and a moving one is refused.
   if (account !== "active") return { account };
 
   if (phrase !== undefined) own.phrase.assert(phrase);
@@ -65,7 +66,10 @@ export async function stepDown(own: OwnAccount): Promise<void> {
   );
 }
 
-/** Whether the person has left a team, and this device's copy has nothing that it has not passed on. */
+/**
+ * Whether the person has left a team, and this device has passed on all that its copy has. The caller then deletes the
+ * copy without the members' confirmation, which a former member would never get.
+ */
 export async function isGivenUp(own: OwnAccount, root: Store): Promise<boolean> {
   if (own.listed(root)?.isGone !== true || !own.ports.departures.isOutside(root)) return false;
   return (await strandedData(own, root)).length === 0;

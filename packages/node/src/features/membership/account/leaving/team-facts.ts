@@ -1,7 +1,7 @@
 /**
  * Reads what leaving-rules.ts needs to know before a person leaves a team: whether the account lists the team, whether
- * this device is still in it, and which other devices and phrases of the person would have to go. Each field is
- * explained at `TeamFacts`.
+ * this device is still in it, and which other devices and phrases of the person would have to go. Only a member can
+ * remove those, and a phrase that the user has lost may have to stay.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, type Hash, type PubKey } from "@lattice/model";
@@ -22,7 +22,9 @@ export function teamFacts(own: OwnAccount, genesisHash: Hash): TeamFacts {
     hasUsableCopy: listed !== undefined && usableCopyOf(own, listed) !== undefined,
     isActive: root !== undefined && own.isActive(root),
     isOutside: root !== undefined && departures.isOutside(root),
+    // This device has begun to leave by itself, and members have confirmed that they hold all its writes.
     isHandedOver: root !== undefined && departures.isHandedOver(root),
+    // If the person still has a phrase in the team, a removal may have hit only this device.
     hasRecoveryKey: root?.system.recoveryKeyOf(root.author) !== undefined,
     otherKeys: root === undefined ? [] : kindsOfOtherKeys(own, root),
   };

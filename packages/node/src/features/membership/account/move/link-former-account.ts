@@ -21,7 +21,7 @@ export async function linkFormerAccount(own: OwnAccount, former: Store, signal: 
     if (earlier.link && !earlier.isCut) await noteLink(own, earlier.phraseKey, earlier.link);
   if (phraseKey !== undefined) await noteLink(own, phraseKey, linkToHolders(own, former));
 
-  // Only a member can add the phrase. One that the former account has or has had is not added again.
+  // Only a member can add the phrase. If the former account has removed it before, it may have leaked, and stays out.
   if (!own.isActive(former) || isKnownPhrase(former, people.phraseKey!)) return;
   // `addPhraseTo` adds the new phrase. The move deletes this copy next, so it syncs now. It goes on even if no peer
   // gets the phrase. A later deletion then warns that it cannot enter the former account.

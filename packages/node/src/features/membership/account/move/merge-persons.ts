@@ -29,12 +29,14 @@ export interface Merge {
   readonly target: Actor;
 }
 
+/** Whether this device would end up with a role in the target, and out of the source. */
 export function mayMerge(root: Store, { source, target }: Merge): boolean {
   const { system, roster, author, gate } = root;
   return isMergeSafe({
     // A "device-write" is about this node's own person, so even a reader may make it.
     mayWrite: isMigrated(root) && gate.check("device-write") === undefined,
     mayRevokeDevice: isOwnPerson(root, source.key) && roster.mayRevoke(source.key, author),
+    // An earlier revocation of this device would end its new role too, unless an admin lifts it.
     hasRevocations: system.revocationsOf(author) !== undefined,
     isEitherAdmin: roster.can(target.key, "admin") || roster.can(source.key, "admin"),
   });
@@ -85,7 +87,8 @@ async function changePerson(
     const phraseKeys = hasOtherDevices ? [] : otherKeys.filter((key) => roster.mayRevoke(source.key, key));
     return revokeKeys(root, { actor: source, targets: [thisDevice, ...phraseKeys] }, ports);
   };
-  // All writes start in one turn, so that no peer sees this device without a role.
+  // An admin revokes first, because its revocation would end the new role too. All writes start without an `await`
+  // between them, so that no peer sees this device without a role.
   await Promise.all(mergeWrites({ isAdmin: isSourceAdmin, hasOtherDevices }).map(write));
   return { hasOtherDevices };
 }

@@ -31,13 +31,14 @@ export interface MoveFacts {
 export function checkMove(move: MoveFacts): "go" | "check-circles" | "may-lack-data" | "needs-old-phrase" {
   if (move.force) return "go";
   if (!move.isCurrent || !move.hasAllFiles) return "may-lack-data";
-  // Such an account still has its phrase on the device. Without the new words, no persons merge, so no circle is lost.
+  // An account that was created without asking still has its phrase on the device. And without the new words, the
+  // device cannot change to another person (see below), so no circle is lost.
   if (move.newPhrase === "not-given") return "go";
   // A user who has joined a team from both accounts is two persons there. With both phrases, the move takes this device
   // to the other person, which may be in fewer circles.
   if (move.hasOldPhrase) return "check-circles";
   // A key can remove only younger keys of its person. So a phrase that this device adds to a team now could not remove
-  // the device after a theft. The new account needs the old phrase for that.
+  // the device after a theft. So the new account must keep the old phrase, unless the new one is in all teams already.
   return move.isRenewal || move.newPhrase === "in-all-teams" ? "go" : "needs-old-phrase";
 }
 

@@ -26,6 +26,7 @@ import { fetchPrivateFiles } from "./private-tables.ts";
 export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): Promise<Reason[]> {
   const { own, joiner } = tasks.parts;
   const { phrase, force = false, isRenewal = false, signal } = request;
+  // The node keeps the record of only one move, so an earlier one must finish first.
   if (own.isMoving) throw new LatticeError("failed-precondition", MOVE_UNFINISHED);
   const account = own.rootOrThrow();
   const oldPhrase = request.oldPhrase ?? own.phrase.unsaved;
@@ -42,6 +43,7 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
   // With the old phrase, this device admits itself to the teams that it still lacks. A failure only causes a warning.
   if (oldPhrase !== undefined) await joiner.enterAll({ phrase: oldPhrase, signal }, missingTeams(own));
 
+  // Waiting is useless if the account has ended or has never had another device, and may never end without a keeper.
   const isCurrent = isAccountSynced || maySkipSync(syncFactsOf(own, account));
   const hasAllFiles = await fetchPrivateFiles(own, account, signal);
   const verdict = checkMove({
@@ -53,6 +55,7 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
     force,
   });
   if (verdict === "may-lack-data") throw mayLackData(keeperAnswers(own, account));
+  // A key can remove only younger keys, so a phrase that enters a team now could not remove this device after a theft.
   if (verdict === "needs-old-phrase") throw needsOldPhrase();
   if (verdict === "check-circles") await assertKeepsCircles(own, { phrase: phrase!, oldPhrase: oldPhrase! });
   return missingTeams(own).map(({ name }) => teamStaysBehind(name));
@@ -74,7 +77,7 @@ function syncFactsOf(own: OwnAccount, account: Store): SyncFacts {
   };
 }
 
-/** Says whether this device's person has the new phrase in all its teams already. */
+/** The move needs no old phrase if this device's person has the new one in all its teams already. */
 function coverageOf(own: OwnAccount, newPhrase: string): MoveFacts["newPhrase"] {
   const { publicKey } = keysOfPhrase(newPhrase);
   return own.teams().every((root) => canRecoverWith(root, publicKey)) ? "in-all-teams" : "not-in-all-teams";

@@ -71,6 +71,7 @@ async function syncNewAccount(own: OwnAccount, signal: AbortSignal): Promise<voi
   const { custody, membership } = own.ports;
   if (await custody.catchUp(own.rootOrThrow(), signal)) return;
   const hasKeeper = membership.keepersOf(own.rootOrThrow()).length > 0;
+  // Without another device, the account has no news. Without a keeper, waiting could block the move for good.
   if (maySkipSync({ hasOtherDevices: own.devices.length > 1, hasEnded: false, hasKeeper })) return;
   const what = "the private tables of the new account have not synced";
   // A keeper that answers but refuses gets its own error, not "unreachable".

@@ -78,9 +78,10 @@ async function moveToNewPhrase(tasks: AccountTasks, move: Mover, request: Renewa
   if (plan === "only-end") return [];
   if (plan === "refuse")
     throw wrongPhrase("this is neither your present recovery phrase nor an earlier one: correct it");
-  // The account holds nothing, so a move would not leave it, and the old phrase would stay. It is deleted from this
-  // device, so that `ensureAccount` creates a new one.
+  // A move does not leave an empty account, so the old phrase would stay. Such an account is deleted from this device,
+  // so that `ensureAccount` creates a new one.
   if (plan === "replace") await own.inTurn(() => discardAccount(own));
+  // A phrase that is still on this device may be that of an earlier attempt, which this call then finishes.
   const phrase = plan === "move-to-unsaved-phrase" ? own.phrase.unsaved : await own.ports.people.newPhrase();
   // With `isRenewal`, the move stores `phrase` as the unsaved one, from which the new account is then created.
   const { warnings } = await move.run({ ...request, phrase, isRenewal: true }, () => ensureAccount(tasks));

@@ -3,7 +3,8 @@
  *
  * The device then *moves*: it takes all its teams along. Through a stranger's link, that would give the teams to the
  * stranger. So the user must show the phrase of the link's account. The exception is a device whose account is
- * *implicit*: the node has created it unasked, and the user has never used it as one.
+ * *implicit*: the node has created it unasked, and the user has never used it as one. Such an account must not block
+ * the one that the user chooses.
  */
 import { codeIn, equalBytes, reasonOf, type Hash, type Reason } from "@lattice/model";
 import { decodeInviteToken } from "@lattice/systemstore";

@@ -40,10 +40,13 @@ export async function transferTeam(own: OwnAccount, root: Store, request: MoveOr
 
   const warnings: Reason[] = [];
   for (const step of steps) {
-    // A team that refuses the phrase is listed anyway, and the account's status warns of it.
+    // This device's person lacks the new phrase. A team that refuses the phrase is listed anyway, and the account's
+    // status warns of it.
     if (step === "add-phrase") await own.ports.people.addPhraseTo(root);
     if (step === "merge") warnings.push(...(await mergePersons(root, merge!, own.ports)));
+    // A merge that loses circles happens only with `force`.
     if (step === "warn-of-circles") warnings.push(circlesNotMoved(root, circleLosses!));
+    // The merge is impossible, or would lose circles. This device stays in the source, which then gets the phrase too.
     if (step === "warn-of-two-persons") warnings.push(twoMembers(root, root.author));
     // This node admits the new account's other devices to the team in the background.
     if (step === "list") await listTeam(own, root, own.devices);

@@ -13,7 +13,7 @@ import { devicesAddedBy, earliestCutMs, hasBelongedToOwnPerson, type AccountView
 import type { RemovalRequest } from "./removal-plan.ts";
 import { wasRemoved } from "./unwanted-keys.ts";
 
-/** Its `sinceMs` is later than the user's time if a cut from that time would undo the root's creation. */
+/** The caller has moved `sinceMs` to a later time if a cut from the user's time would undo the root's creation. */
 type Request = Omit<RemovalRequest, "signal">;
 
 /**
@@ -65,6 +65,7 @@ export function stepsInAccount(
   if (gone !== undefined) return { kind: "too-late-to-keep", device: gone };
 
   const steps: AccountStep[] = [];
+  // A dry run changes nothing, and `force` accepts the loss, so neither needs to ask.
   if (!isDryRun && !force) steps.push("ask-teams");
   // A device that is removed as of a past time may be stolen, so it delivers nothing.
   if (mustRevoke && !isDryRun && sinceMs === undefined) steps.push("open-private-rows");

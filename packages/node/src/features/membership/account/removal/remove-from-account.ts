@@ -39,9 +39,10 @@ export async function removeFromAccount(asked: RemovalRequest, parts: RemovalPar
   const { device, phrase } = request;
   if (phrase !== undefined) own.phrase.assert(phrase);
   const admittingRoot = rootThatAdmitted(device, parts);
-  // This node can undo only those writes of a thief that it has, so it first syncs with the keepers. A *newer phrase*,
-  // which the removed device has added to a team, would go with that device. If the user may depend on one, the teams
-  // sync too, because this node may not have heard of it yet.
+  // This node can undo only those writes of a thief that it has, so it first syncs with the keepers (`tell`). A *newer
+  // phrase*, which the removed device has added to a team, would go with that device. A user who has neither given the
+  // account's phrase nor accepted that loss may depend on it. The teams then sync too, because this node may not have
+  // heard of it yet.
   const isPhraseAtStake = mayTakePhraseUnasked(request);
   const roots = isPhraseAtStake ? [account, ...own.otherRoots()] : [account];
   await Promise.all(roots.map((root) => own.encryption.keepers.tell(root)));
@@ -53,7 +54,7 @@ export async function removeFromAccount(asked: RemovalRequest, parts: RemovalPar
   // cut.
   const sinceMs = request.sinceMs ?? earliestCutMs(account.system, device);
   const view = { system: account.system, founder: account.history.genesis.intention.author };
-  // A time that is too early would also undo the creation of the account, so the cut then starts after that creation.
+  // A cut from too early a time would undo the creation of the account, so it starts after that at the earliest.
   const cutMs = cutTimeAfterFounding(account, [device], sinceMs);
   const verdict = stepsInAccount(view, {
     ...request,

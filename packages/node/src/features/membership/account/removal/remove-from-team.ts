@@ -24,6 +24,7 @@ export async function removeFromTeam(
 ): Promise<TeamRemoval[]> {
   assert(plan.devices[0] === plan.device, "a device is removed before those that it has added");
   if (!mayActIn(own, root)) return [];
+  // `tell` syncs with the keepers, which may have writes of the device that this node has not seen.
   const hasReachedAllKeepers = await own.encryption.keepers.tell(root);
   if (!hasReachedAllKeepers) assertKnowsDevice(own, root, plan.device);
 

@@ -3,7 +3,8 @@
  * lose as much access as possible. So this includes teams that the account does not list, and a failure in one team
  * does not stop the others, unless the user has cancelled.
  *
- * It skips an old account that this device is moving out of. A dry run only reports what would happen.
+ * An old account that this device is moving out of is not a team, and is skipped. A dry run only reports what would
+ * happen.
  */
 import { advice, coded, equalBytes, LatticeError, reason, type Reason } from "@lattice/model";
 import { teamName } from "../../../../stores/store-name.ts";

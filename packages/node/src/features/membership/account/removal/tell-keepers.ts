@@ -20,6 +20,7 @@ export async function tellKeepersOfRemoval(
 
 /** Returns a warning for each keeper that refuses the removal, and one for all that do not answer. */
 async function tellKeepersOf({ encryption: { keepers } }: OwnAccount, root: Store): Promise<Reason[]> {
+  // `untold` syncs, and returns the keepers that are still behind. One without an `obstacle` has not answered.
   const obstacles = (await keepers.untold(root)).map((keeper) => keepers.obstacle(root, keeper));
   return [...new Set(obstacles)].map((obstacle) =>
     obstacle === undefined

@@ -3,8 +3,8 @@
  * the top store of a team or an account.
  *
  * A *holder*, a keeper or device with a copy, confirms what it has with signed *receipts*, which the feature `custody`
- * sums up as a `CopyStatus`. An account is stricter than that: a holder no longer counts once it is *silent*, without a
- * sign for `HOLDER_SILENT_DAYS`.
+ * sums up as a `CopyStatus`. A holder that has given no sign for `HOLDER_SILENT_DAYS` is *silent*. It may be gone, so
+ * its receipts no longer count here.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, bytesKey, coded, equalBytes, reason, type PubKey, type Reason } from "@lattice/model";

@@ -48,9 +48,9 @@ export function sourcesForTeam(linked: readonly LinkedPeer[], account: Holders):
 }
 
 /**
- * The peers that may have the account which this device is moving into. Each team gives its keepers or, if it has no
- * keeper, the person's other devices. If the teams give no peer, the device asks the keepers and devices of the account
- * that it is leaving.
+ * The peers that may have the account which this device is moving into. An account is kept by the keepers of its teams,
+ * so each team gives those. A team without a keeper gives the person's other devices. If the teams give no peer, the
+ * device asks the keepers and devices of the account that it is leaving.
  */
 export function sourcesForMove(teams: readonly Holders[], formerAccount: Holders | undefined): Sources {
   const all = teams.flatMap((team) => (team.keepers.length > 0 ? team.keepers : sourcesAmong(team)));

@@ -13,7 +13,8 @@ export async function readStatus(
 ): Promise<AccountStatus> {
   const { own } = tasks.parts;
   const rootsToRefresh = isFresh && own.root ? [own.root, ...own.teams()] : [];
-  // A *circle* is a part of a team with keys of its own. The team is not saved while this device owes such a key.
+  // A *circle* is a part of a team with keys of its own. The team does not count as saved until this device has passed
+  // on the keys that are due.
   await Promise.all(rootsToRefresh.map((root) => own.encryption.offerCircleKeys(root)));
   // The answers are not needed, but asking connects to each keeper and renews its receipts.
   await Promise.all(rootsToRefresh.map((root) => own.encryption.keepers.status(root)));
@@ -22,6 +23,7 @@ export async function readStatus(
     await tasks.settle();
     if (own.root) await own.ports.custody.refresh(own.root);
   }
+  // In a team without a keeper, the receipts come from the person's other devices.
   if (isFresh) await awaitReceipts(own);
   return await accountStatus(tasks.parts);
 }

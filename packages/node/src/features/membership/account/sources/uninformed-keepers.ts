@@ -13,7 +13,10 @@ import type { AccountParts } from "../account-parts.ts";
 import { isUninformed, type KeeperFacts } from "../recovery/gap-rules.ts";
 import { isSilent } from "./holders.ts";
 
-/** Returns a warning for each such keeper. */
+/**
+ * Returns a warning for each such keeper. One that is unwanted or silent does not count, because it may never return.
+ * Nor does one that lacks the account, and so refuses a recovery, or one that is connected and has room for the news.
+ */
 export function uninformedKeepers(parts: AccountParts, account: Store): Reason[] {
   const { own } = parts;
   const { membership } = own.ports;

@@ -12,10 +12,10 @@ import type { NamedKeeper } from "../../../../stores/keeper-list.ts";
  * form, returns a token with the keeper's key and all its addresses, which a recovery accepts too.
  */
 export function writtenAddress(keeper: NamedKeeper): string {
-  // `SCOPES` goes from far to near.
-  const nearness = (address: string): number => SCOPES.indexOf(scopeOf(address));
+  // `SCOPES` starts with the public one, so the lowest rank works from the most places.
+  const rankOf = (address: string): number => SCOPES.indexOf(scopeOf(address));
   const [best] = keeper.addresses
-    .toSorted((a, b) => nearness(a) - nearness(b))
+    .toSorted((a, b) => rankOf(a) - rankOf(b))
     .flatMap((each) => shortAddress(each) ?? []);
   return best ?? addressOf(keeper);
 }

@@ -19,7 +19,7 @@ import { wasRemoved } from "../removal/unwanted-keys.ts";
 import { deviceSelector, teamSelector } from "../selectors.ts";
 import { isRoleUnconfirmed } from "./unconfirmed-role.ts";
 
-/** A team that the account does not list is only checked for devices that the account has removed. */
+/** The account promises nothing for a team that it does not list. But a removed device must be out of that one too. */
 export function teamFindings(own: OwnAccount, root: Store): Reason[] {
   const account = own.root;
   if (account === undefined || own.whyEnded !== undefined || !own.isActive(root)) return [];
@@ -29,8 +29,8 @@ export function teamFindings(own: OwnAccount, root: Store): Reason[] {
     .flatMap((device) => deviceStillInTeam(own, root, device));
   if (!own.hasTeam(root)) return stillInTeam;
 
-  // It suggests a theft if another key has removed a device, and its person has stayed. A sign-out does not, nor does
-  // the removal of the whole person.
+  // A device may be stolen if another key has removed it while its person has stayed. A sign-out suggests no theft, nor
+  // does the removal of the whole person.
   const stillInAccount = own.devices
     .filter((device) => isOutIndividually(root.system, device) && wasRemoved(root, device))
     .map((device) => deviceStillInAccount(own, root, device));

@@ -58,7 +58,10 @@ export class TeamJoiner {
     return problem || this.#lastFailureByTeam.get(bytesKey(genesisHash));
   }
 
-  /** Whether this device has left a team that is on the account's list, and the members refuse to take it back. */
+  /**
+   * Whether this device has left a team that the account still lists, and the members refuse to take it back. The
+   * status then reports the team as absent, even if an old copy is here.
+   */
   isLeftBehind({ genesisHash, isGone }: ListedTeam): boolean {
     const hasLeft = absenceFrom(this.#own.ports.inventory, genesisHash) === "left";
     return hasLeft && !isGone && this.#lastFailureByTeam.get(bytesKey(genesisHash)) === NOT_ADMITTED;
@@ -90,7 +93,7 @@ export class TeamJoiner {
     const isDue = (team: ListedTeam): boolean => this.#isFetchDue(team);
     // An account that has ended, or that this node may not write to for now, brings no teams.
     const due = own.writableRoot === undefined ? [] : [...own.notes.teams.values()].filter(isDue);
-    // If teams are due, the result makes the caller try again later, in case the recovery fails.
+    // A recovery enters the teams itself, but may fail. So the caller must try again later if any are due.
     if (this.#runningRecoveryCount > 0) return due.length === 0;
 
     // `whyMissing` reports the errors.

@@ -17,6 +17,7 @@ export function assertNameIsFree(
   // A team has *moved* if it is archived and names a successor. Its name is then free again.
   const present = roots.filter((root) => !lifecycle.hasMoved(catalog.entryOf(root)!));
   const names = [...present.map((root) => root.system.name()), ...missingTeams(own).map((team) => team.name)];
+  // A root needs no name, so any number may have none.
   if (name === "" || !names.includes(name)) return;
   const text = reason`you already have a team named "${name}": choose another name, or see ${advice("list-teams", "the list of teams")}`;
   throw new LatticeError("already-exists", text);

@@ -84,7 +84,10 @@ export async function setKeptInvite(
   if (keptInvite(inventory, team) !== invite) await inventory.putSetting(inviteSetting(team), invite ?? "");
 }
 
-/** Whether the keeper from which this device has recovered the team said that it had lost writes, as in a restore. */
+/**
+ * Whether the keeper from which this device has recovered the team said that it had lost writes, as in a restore. It
+ * may have lost the person's removal too, so no keeper can confirm their role.
+ */
 export function cameFromLossyKeeper(inventory: Inventory, team: Hash): boolean {
   return Boolean(inventory.setting(lossSetting(team)));
 }
