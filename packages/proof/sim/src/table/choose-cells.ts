@@ -33,6 +33,7 @@ const ONCE_BROKEN: readonly string[] = [
   "leave,renewedOwner,only,up,right,app",
   "signOut,writer,only,restored,right,app",
   "followWarnings,reader,recovered,restored,right,app",
+  "deleteAccount,renewedOwner,behind,replaced,earlier,app",
 ];
 
 /** CI has time for only these cells of the operations on circles. Most people are refused, so pairs would seldom get further. */

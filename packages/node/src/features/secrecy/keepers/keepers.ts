@@ -8,6 +8,7 @@ import type { Store } from "@lattice/kernel";
 import { assertAdmin, cipherOf } from "@lattice/kernel/internal";
 import {
   advice,
+  bytesKey,
   coded,
   codeIn,
   equalBytes,
@@ -275,9 +276,16 @@ export class Keepers implements NodeFeature {
 
   /** Like `tell`, but resolves with those that have not. */
   async untold(root: Store): Promise<PubKey[]> {
-    const keepers = this.identitiesOf(root);
-    const told = await Promise.all(keepers.map((keeper) => this.#syncBriefly(root, keeper)));
-    return keepers.filter((_, at) => !told[at]);
+    const isToldByKey = new Map<string, boolean>();
+    // A sync may show that the keepers have changed. A new one is then told too, and a removed one no longer counts.
+    for (let keepers = this.identitiesOf(root); ; keepers = this.identitiesOf(root)) {
+      const unasked = keepers.filter((keeper) => !isToldByKey.has(bytesKey(keeper)));
+      const told = await Promise.all(unasked.map((keeper) => this.#syncBriefly(root, keeper)));
+      unasked.forEach((keeper, at) => isToldByKey.set(bytesKey(keeper), told[at]!));
+      // A closed root lists no keepers, so the last list counts.
+      if (unasked.length === 0 || !root.isOpen)
+        return keepers.filter((keeper) => isToldByKey.get(bytesKey(keeper)) !== true);
+    }
   }
 
   attach(store: Store): void {
