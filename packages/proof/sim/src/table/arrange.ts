@@ -6,6 +6,7 @@ import { newClub } from "../year/events/teams.ts";
 import { membersOf, type Device, type Human } from "../year/model.ts";
 import type { Town } from "../year/town.ts";
 import { hasNewPhrase, hasPasskey, isOut, type Cell } from "./cell.ts";
+import { despiteStranding } from "./circles.ts";
 import type { Operation } from "./operations/operation.ts";
 import type { PasswordManager } from "./password-manager.ts";
 import { readmit, remediesForErrors, writePhraseDown } from "./remedies.ts";
@@ -163,7 +164,10 @@ async function changeMembership(scene: Scene): Promise<void> {
     await become("reader");
   }
   if (cell.person === "removed" || cell.person === "readmitted") {
-    await askOther(scene, { what: "remove", attempt: (edge) => edge.remove(club.id, { member }) });
+    await askOther(scene, {
+      what: "remove",
+      attempt: (edge) => despiteStranding({}, (choices) => edge.remove(club.id, { ...choices, member })),
+    });
     await become(undefined);
   }
   if (cell.person === "readmitted") {

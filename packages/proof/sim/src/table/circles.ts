@@ -2,6 +2,7 @@
 import { problemOf } from "@lattice/app";
 import { pursue } from "../year/advice.ts";
 import type { CircleRef, ShownCircle } from "../year/edges/circle-edge.ts";
+import type { Choices } from "../year/edges/edge.ts";
 import { membersOf, type Device, type Human } from "../year/model.ts";
 import { remediesForErrors } from "./remedies.ts";
 import { sync, type Scene, type SceneCircle } from "./scene.ts";
@@ -58,11 +59,21 @@ export async function setOnBoard(scene: Scene, human: Human, { isIn }: { isIn: b
       device,
       what: "setCirclePerson",
       remedies: remediesForErrors(scene),
-      attempt: (edge, { force }) =>
-        edge.circles.setPerson(club.id, { name: BOARD, member: human.name, isIn, force }),
+      attempt: (edge, choices) =>
+        despiteStranding(choices, ({ force }) =>
+          edge.circles.setPerson(club.id, { name: BOARD, member: human.name, isIn, force }),
+        ),
     }),
   );
   boardOf(scene).people[isIn ? "add" : "delete"](human);
+}
+
+/** A situation may need the only holder of a circle's key to go. Even heedless people force that step. */
+export function despiteStranding<T>(choices: Choices, call: (choices: Choices) => Promise<T>): Promise<T> {
+  return call(choices).catch((error: unknown) => {
+    if (problemOf(error).code !== "circle-stranded") throw error;
+    return call({ ...choices, force: true });
+  });
 }
 
 export function isInside({ club }: Scene, { people }: SceneCircle, human: Human): boolean {
