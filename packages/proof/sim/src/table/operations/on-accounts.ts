@@ -1,6 +1,6 @@
 /** The operations on the person's account and phrase. */
 import { newPhrase } from "@lattice/node/internal/people";
-import { look, pursue } from "../../year/advice.ts";
+import { FORCE, look, pursue } from "../../year/advice.ts";
 import type { Edge } from "../../year/edges/edge.ts";
 import { accountAddress, losePhrase } from "../arrange.ts";
 import { isOut } from "../cell.ts";
@@ -78,7 +78,10 @@ export const ON_ACCOUNTS: Operations = {
       const { town, person, device } = scene;
       const phrases = [await findPhrase(scene, device), scene.earlierPhrase];
       const keeper = town.usesKeepers ? await accountAddress(scene) : undefined;
-      const done = await attempt((edge, choices) => edge.deleteAccount(choices));
+      // Without a keeper, only the person's other devices have the account. Nobody waits for one that is lost.
+      const isInVain = !town.usesKeepers && scene.cell.device === "recovered";
+      const remedies = isInVain ? FORCE : {};
+      const done = await attempt((edge, choices) => edge.deleteAccount(choices), { remedies });
       if (done === undefined) return undefined;
       await town.destroy(device);
       await noteDeparture(scene, done.result);
