@@ -29,6 +29,8 @@ export interface Scene {
   sibling: Device | undefined;
   /** The phrase that they have lost and replaced. */
   earlierPhrase: string | undefined;
+  /** The paper that the person cannot find during the operation. */
+  mislaidPaper?: string | undefined;
   /** Whether the operation has ended with a refusal that is final. */
   wasRefused: boolean;
   readonly privateRows: { readonly text: string; readonly device: Device }[];
@@ -66,6 +68,17 @@ export async function reunite(scene: Scene): Promise<void> {
   for (const device of town.devices) await town.open(device);
   // The first round may only refill a keeper, or tell a device of another one.
   for (let round = 0; round < 2; round++) await sync(scene);
+}
+
+export function mislayPaper(scene: Scene): void {
+  if (scene.cell.secret !== "missing") return;
+  scene.mislaidPaper = scene.person.paper;
+  scene.person.paper = undefined;
+}
+
+/** A mislaid paper turns up after the operation, so that the person can test what is saved. */
+export function findPaper({ cell, person, mislaidPaper }: Scene): void {
+  if (cell.secret === "missing") person.paper = mislaidPaper;
 }
 
 /** The phrase that the person can come up with: from their paper, or else from a passkey. */

@@ -27,7 +27,7 @@ import { checkOutcome } from "./outcome.ts";
 import { PasswordManager } from "./password-manager.ts";
 import { CALLED, CallRecorder } from "./product-calls.ts";
 import { remediesForErrors } from "./remedies.ts";
-import type { Scene } from "./scene.ts";
+import { findPaper, mislayPaper, type Scene } from "./scene.ts";
 
 export interface CellOutcome extends LifeOutcome {
   readonly cell: string;
@@ -94,16 +94,13 @@ async function play(
 ): Promise<void> {
   const { prepare, run } = OPERATIONS[cell.operation]!;
   const scene = await arrange(town, cell, { passkeys, prepare });
-  const { person } = scene;
   town.world.tell(undefined, `--- ${cell.operation}`);
-  // A missing paper turns up again afterwards, so that the person can test what is saved.
-  const { paper } = person;
-  if (cell.secret === "missing") person.paper = undefined;
+  mislayPaper(scene);
   const operate = () => calls.during(() => run(scene, attemptIn(scene)));
   if (cell.isHeedless) await runHeedlessly(scene, operate);
   else {
     const proof = await operate();
-    if (cell.secret === "missing") person.paper = paper;
+    findPaper(scene);
     await checkOutcome(scene, proof ? () => calls.during(proof) : undefined);
   }
   town.world.trace.count("cells completed");

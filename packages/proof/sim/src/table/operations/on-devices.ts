@@ -7,7 +7,7 @@ import { savedRowsOn } from "../check-circles.ts";
 import { startChat } from "../circles.ts";
 import { surviveLoss } from "../outcome.ts";
 import { remediesForErrors } from "../remedies.ts";
-import { findPhrase, noteUnreal, sync, type Scene } from "../scene.ts";
+import { findPaper, findPhrase, noteUnreal, sync, type Scene } from "../scene.ts";
 import { inApps, withSibling, type Operations, type Proof } from "./operation.ts";
 
 export const ON_DEVICES: Operations = {
@@ -162,6 +162,7 @@ export const ON_DEVICES: Operations = {
       const inCircles = await savedRowsOn(scene, device);
       const done = await attempt((edge, choices) => edge.signOut!(club.id, choices));
       if (done === undefined) return;
+      findPaper(scene);
       // A sign-out promises what "saved" does, unless it was forced.
       if (done.choices.force !== true) await surviveLoss(scene, inCircles);
       else await town.destroy(device);
