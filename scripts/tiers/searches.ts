@@ -15,7 +15,7 @@ export const WORLDS: Readonly<Record<string, World>> = {
   kernel: { ciSeeds: 30, soakPercent: 13 },
   year: { ciSeeds: 4, soakPercent: 22 },
   // Its first seeds are the cells in which each two values meet.
-  table: { ciSeeds: 248, soakPercent: 10 },
+  table: { ciSeeds: 251, soakPercent: 10 },
   rows: { ciSeeds: 2, soakPercent: 10 },
   invites: { ciSeeds: 2, soakPercent: 4 },
   mesh: { ciSeeds: 2, soakPercent: 4 },
