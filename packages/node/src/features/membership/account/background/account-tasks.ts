@@ -171,6 +171,7 @@ export class AccountTasks {
     const before = this.#seenNotes;
     if (changed !== undefined && changed === own.root) this.#seenNotes = own.notes;
     const hasNewNotes = this.#seenNotes !== before;
+    if (hasNewNotes) this.parts.joiner.fetchNewTeams();
     await Promise.all([
       this.#keepers.runUnlessPaused(),
       hasNewNotes ? this.fetches.runAfresh() : this.fetches.runUnlessPaused(),

@@ -35,6 +35,13 @@ export interface TeamFailure {
   readonly error: LatticeError;
 }
 
+/** One call of `fetchAll`. */
+interface Round {
+  readonly signal: AbortSignal;
+  /** By the `bytesKey` of a genesis hash. None of them rejects. */
+  readonly attemptByTeam: Map<string, Promise<unknown>>;
+}
+
 type ChoicesWithPhrase = JoinChoices & { readonly phrase: string };
 
 const NOT_ADMITTED = "no device has admitted this one yet";
@@ -45,6 +52,7 @@ export class TeamJoiner {
   readonly #turns = new Turns();
   /** By the `bytesKey` of a genesis hash. */
   readonly #lastFailureByTeam = new Map<string, Reason>();
+  #round: Round | undefined;
   #runningRecoveryCount = 0;
   #lastRecovery: { readonly lines: readonly Reason[]; readonly untilMs: number } | undefined;
 
@@ -90,16 +98,16 @@ export class TeamJoiner {
   /** Resolves with whether no team is left to fetch. */
   async fetchAll(signal: AbortSignal): Promise<boolean> {
     const own = this.#own;
-    const isDue = (team: ListedTeam): boolean => this.#isFetchDue(team);
-    // An account that has ended, or that this node may not write to for now, brings no teams.
-    const due = own.writableRoot === undefined ? [] : [...own.notes.teams.values()].filter(isDue);
+    const due = this.#dueTeams();
     // A recovery enters the teams itself, but may fail. So the caller must try again later if any are due.
     if (this.#runningRecoveryCount > 0) return due.length === 0;
 
-    // `whyMissing` reports the errors.
-    await Promise.allSettled(
-      due.map((team) => this.#turns.take(team.genesisHash, () => this.#fetch(team, signal))),
-    );
+    const round: Round = { signal, attemptByTeam: new Map() };
+    this.#round = round;
+    this.fetchNewTeams();
+    // The loop also visits the attempts that begin while it waits.
+    for (const attempt of round.attemptByTeam.values()) await attempt;
+    this.#round = undefined;
 
     // This device may have missed a change of keepers that another one has listed. `follow` tries the keepers in the
     // link if the known ones do not answer. The best listing comes first. It is not followed if it is *cut*: its author
@@ -108,7 +116,29 @@ export class TeamJoiner {
       const best = own.listed(root)?.listings[0];
       if (best?.isCut === false && !signal.aborted) await own.encryption.keepers.follow(best.link);
     }
-    return !due.some(isDue);
+    return !due.some((team) => this.#isFetchDue(team));
+  }
+
+  /**
+   * Lets a running `fetchAll` also fetch the teams that were listed since it began. They would otherwise wait for a team
+   * whose members do not answer.
+   */
+  fetchNewTeams(): void {
+    if (this.#round === undefined || this.#runningRecoveryCount > 0) return;
+    const { signal, attemptByTeam } = this.#round;
+    for (const team of this.#dueTeams()) {
+      const key = bytesKey(team.genesisHash);
+      if (attemptByTeam.has(key)) continue;
+      const attempt = this.#turns.take(team.genesisHash, () => this.#fetch(team, signal));
+      // `whyMissing` reports the error.
+      attemptByTeam.set(key, Promise.allSettled([attempt]));
+    }
+  }
+
+  #dueTeams(): ListedTeam[] {
+    // An account that has ended, or that this node may not write to for now, brings no teams.
+    if (this.#own.writableRoot === undefined) return [];
+    return [...this.#own.notes.teams.values()].filter((team) => this.#isFetchDue(team));
   }
 
   #isFetchDue(team: ListedTeam): boolean {
