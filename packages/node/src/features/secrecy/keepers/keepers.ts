@@ -122,8 +122,8 @@ export class Keepers implements NodeFeature {
     const root = catalog.byGenesis(token.genesisHash)?.store;
     const kept = root && this.#kept.get(root);
     if (root === undefined || kept === undefined || !root.roster.wasAdmitted(root.author)) return;
-    const isUnknown = (peer: PubKey): boolean =>
-      !kept.list.isNamed(peer) && !kept.list.isFormer(peer) && !root.roster.wasAdmitted(peer);
+    // A former keeper counts too, because the team may have gone back to it.
+    const isUnknown = (peer: PubKey): boolean => !kept.list.isNamed(peer) && !root.roster.wasAdmitted(peer);
     const members = "secret" in token ? (token.helpers ?? []) : token.members;
     const unknown = members.filter(({ peer, isKeeper }) => isKeeper === true && isUnknown(peer));
     if (unknown.length === 0 || (await this.untold(root)).length < this.identitiesOf(root).length) return;
