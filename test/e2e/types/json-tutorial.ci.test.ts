@@ -32,7 +32,8 @@ it("the program syncs two copies, also when it runs again", () => {
 });
 
 it("two nodes load the bundle, and then its second version", async () => {
-  const [ann, ben] = [newNode(), newNode()];
+  const ann = newNode();
+  const ben = newNode();
   const startBoth = async (): Promise<void> => {
     runScript(directory, "build");
     for (const node of [ann, ben]) await node.start("--types", join(directory, "dist/score.mjs"));
