@@ -28,7 +28,7 @@ function contestant({ hasWindow }: { hasWindow: boolean }): Contestant {
       const { methods } = storeOf(runtime);
       return {
         write(entries) {
-          const writes = entries.map(({ key, value }) => ({ key: Buffer.from(key), value, delete: false }));
+          const writes = entries.map(({ key, value }) => ({ key: Buffer.from(key), value }));
           return writes.length === 1 ? methods.put(writes[0]!) : methods.batch({ writes });
         },
         async serve() {
