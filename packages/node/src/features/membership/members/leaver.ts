@@ -181,8 +181,8 @@ export class Leaver {
     }
 
     // A member that is in sync has the step down. A member that refuses this node knows that it is out: by the step
-    // down, by its notice, or by a removal. A refusal shows none of that while another member still syncs with this
-    // node, because it may be a lie, or older than a readmission.
+    // down, by its notice, or by a removal. A refusal shows none of that while an equally trusted peer still
+    // syncs with this node, because it may be a lie, or older than a readmission.
     const isConfirmed = (isAnnounced && isInSync) || this.#claims.isShutOut(root);
     if (isConfirmed) return { kind: "confirmed" };
     if (!isMember) return { kind: "announced" };

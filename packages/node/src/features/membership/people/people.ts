@@ -2,7 +2,7 @@
  * Keeps the user's name and recovery phrase the same in all teams of this node (people.md). Service.
  *
  * A team's top store, its *root*, knows a user as a *person*: a group of keys. Those are devices, invites, and the
- * *recovery keys* that a phrase opens. The node saves the name and the phrase's public key, but never the phrase. It
+ * *recovery keys* that a phrase opens. This file saves the name and the phrase's public key, but not the phrase. It
  * writes the name and a recovery key to each root that lacks them, so that the phrase can bring the user back after the
  * loss of all devices. Messages say that the phrase then *covers* the store.
  *
