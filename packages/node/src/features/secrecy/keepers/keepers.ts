@@ -115,15 +115,22 @@ export class Keepers implements NodeFeature {
 
   /**
    * If no keeper of a root answers, listens once to those that a link or an invite names. A dead keeper cannot name its successor. Anybody can
-   * make a link, so they get no writes unless the log then names them.
+   * make a link, so being in one gives them no writes.
+   *
+   * The team may have gone back to a former keeper, so those count too. `skipsFormer` is for a link that may be older than their removal.
    */
-  async follow(token: InviteToken | (StoreLink & { readonly genesisHash: Hash })): Promise<void> {
+  async follow(
+    token: InviteToken | (StoreLink & { readonly genesisHash: Hash }),
+    { skipsFormer = false }: { readonly skipsFormer?: boolean } = {},
+  ): Promise<void> {
     const { catalog, reach, clock } = this.#options;
     const root = catalog.byGenesis(token.genesisHash)?.store;
     const kept = root && this.#kept.get(root);
     if (root === undefined || kept === undefined || !root.roster.wasAdmitted(root.author)) return;
-    // A former keeper counts too, because the team may have gone back to it.
-    const isUnknown = (peer: PubKey): boolean => !kept.list.isNamed(peer) && !root.roster.wasAdmitted(peer);
+    const isUnknown = (peer: PubKey): boolean =>
+      !kept.list.isNamed(peer) &&
+      !(skipsFormer && kept.list.isFormer(peer)) &&
+      !root.roster.wasAdmitted(peer);
     const members = "secret" in token ? (token.helpers ?? []) : token.members;
     const unknown = members.filter(({ peer, isKeeper }) => isKeeper === true && isUnknown(peer));
     if (unknown.length === 0 || (await this.untold(root)).length < this.identitiesOf(root).length) return;

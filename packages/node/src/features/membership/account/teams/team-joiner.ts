@@ -114,7 +114,8 @@ export class TeamJoiner {
     // was removed as of an earlier time, so a thief may have written it.
     for (const root of own.teams()) {
       const best = own.listed(root)?.listings[0];
-      if (best?.isCut === false && !signal.aborted) await own.encryption.keepers.follow(best.link);
+      if (best?.isCut === false && !signal.aborted)
+        await own.encryption.keepers.follow(best.link, { skipsFormer: true });
     }
     return !due.some((team) => this.#isFetchDue(team));
   }
