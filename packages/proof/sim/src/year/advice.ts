@@ -11,7 +11,7 @@ import { YearViolation } from "./year-violation.ts";
 
 const STEPS_MAX = 3;
 /** A keeper that dies closes no connection. Within this time, a running device has missed its answers and dialled again. */
-const LOSS_NOTICED_MS = 2 * MINUTE_MS;
+export const LOSS_NOTICED_MS: number = 2 * MINUTE_MS;
 
 /** The advice to repeat a call with an option. */
 const OPTIONS: ReadonlySet<Advice["kind"]> = new Set([

@@ -1,6 +1,6 @@
 /** The operations on the person's account and phrase. */
 import { newPhrase } from "@lattice/node/internal/people";
-import { FORCE, look, pursue } from "../../year/advice.ts";
+import { FORCE, look, LOSS_NOTICED_MS, pursue } from "../../year/advice.ts";
 import type { Edge } from "../../year/edges/edge.ts";
 import { accountAddress, losePhrase } from "../arrange.ts";
 import { isOut } from "../cell.ts";
@@ -13,7 +13,11 @@ import { inApps, withKeeper, type Operations } from "./operation.ts";
 export const ON_ACCOUNTS: Operations = {
   followWarnings: {
     appliesTo: ({ isHeedless }) => !isHeedless,
-    run: (scene) => look(scene.town, scene.device, remediesForWarnings(scene)),
+    async run(scene) {
+      // An idle device learns of a restore only when it misses the keeper's answers.
+      if (scene.cell.keeper === "restored") await scene.town.world.pause(LOSS_NOTICED_MS);
+      await look(scene.town, scene.device, remediesForWarnings(scene));
+    },
   },
   saveAccount: {
     takesPhrase: true,
