@@ -12,6 +12,8 @@ import { interchangeable } from "./interchangeable.ts";
 const BARE_NOTE = /^ *\/\*\*\n *\* @generated [^\n]*\n *\*\/\n/gm;
 /** The same note at the end of a comment that says more. */
 const TRAILING_NOTE = /^ *\*\n *\* @generated [^\n]*\n/gm;
+/** One level of tsc's indentation. A tab takes a quarter of its bytes. */
+const INDENT = /(?<=^(?: {4})*) {4}/gm;
 /** The imports of an example in a comment must stay as users write them. */
 const SPECIFIER = /((?:from|import) "|import\(")([^"]+)(")(?<!^ *\* .*)/gm;
 const NAMES = /^(?:import|export)(?: type)? \{([^}]*)\} from "([^"]+)"|import\("([^"]+)"\)\.(\w+)/gm;
@@ -86,7 +88,8 @@ export function copyDeclarations({ entries, into, external }: CopyOptions): Read
       });
     mkdirSync(dirname(target), { recursive: true });
     const withoutNotes = own.replaceAll(BARE_NOTE, "").replaceAll(TRAILING_NOTE, "");
-    writeFileSync(target, forOlderTypeScript(interchangeable(withoutNotes, placeOf(file))));
+    const portable = forOlderTypeScript(interchangeable(withoutNotes, placeOf(file)));
+    writeFileSync(target, portable.replaceAll(INDENT, "\t"));
   }
   return new Map(entries.map((entry) => [entry, placeOf(entry)]));
 }
