@@ -30,10 +30,10 @@ it("a class loses the members that would tell its copies apart, and keeps the re
 }
 `;
   expect(packed(before)).toBe(`export declare class Share {
-    /** Stays. */
-    readonly calls: number;
-    private constructor();
-    close(): void;
+\t/** Stays. */
+\treadonly calls: number;
+\tprivate constructor();
+\tclose(): void;
 }
 `);
 });
