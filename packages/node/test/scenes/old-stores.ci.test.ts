@@ -10,6 +10,7 @@ import { createOldStore } from "../../../../test/harness/nodes/old-store.ts";
 import { createRoot, invite, redeem } from "../../../../test/harness/nodes/steps.ts";
 import { systemStep, type Step } from "../../src/internal-people.ts";
 import { RECONSIDER_MS } from "../../src/limits.ts";
+import { exported, imported } from "../backups.ts";
 
 const SECRET = sha256(utf8("secret"));
 const NOT_MIGRATED =
@@ -33,6 +34,27 @@ async function teamWithOldInvite(mesh: Mesh) {
   await mesh.until(() => his!.system.hasTickets(), 3 * RECONSIDER_MS);
   return { ann, ben, hers: hers!, his: his! };
 }
+
+it("a copy from a backup removes nobody before a sync, which would cut their later writes", async () => {
+  await using mesh = new Mesh();
+  const ben = await mesh.node("ben");
+  const cara = await mesh.node("cara");
+  const members = [ben, cara].map((node) => [node, Role.WRITER] as const);
+  await createOldStore(mesh, { founder: mesh.signer("ann"), members });
+  const file = await exported(ben);
+  await Promise.all([ben.close(), cara.close()]);
+  const ann = await mesh.node("ann");
+  await imported(ann, file);
+  const restored = ann.open("notes");
+  expect(restored.system.hasPeople()).toBe(false);
+  const { signal } = new AbortController();
+  const request = { member: ben.self, role: Role.READER, signal };
+  await expect(ann.roles.change(restored, request)).rejects.toThrow("comes from a backup");
+  await expect(ann.roles.remove(restored, { member: ben.self, force: false, signal })).rejects.toThrow(
+    "comes from a backup",
+  );
+  expect(restored.roster.roleOf(ben.self)).toBe(Role.WRITER);
+});
 
 describe("a new phrase", () => {
   it("is refused if no store can take it, and then does not become that of new stores", async () => {

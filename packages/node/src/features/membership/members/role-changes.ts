@@ -280,11 +280,10 @@ export class RoleChanges {
 
   /**
    * Whether this copy comes from a backup and may lack later writes, which a cut would take. A sync is the remedy, so
-   * this is false if the store has no other peers than the `leaving` ones. A store of an early release, which has no
-   * people yet, runs the same risk, but is not checked.
+   * this is false if the store has no other peers than the `leaving` ones.
    */
   #isRestored(root: Store, leaving: readonly PubKey[]): boolean {
-    const mayBeOutdated = root.system.hasPeople() && root.gate.find("restored") !== undefined;
+    const mayBeOutdated = root.gate.find("restored") !== undefined;
     return mayBeOutdated && this.#options.membership.peersOf(root).length > leaving.length;
   }
 
