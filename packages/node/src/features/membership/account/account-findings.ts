@@ -94,7 +94,7 @@ export function teamMissing({ own, joiner }: AccountParts, listed: ListedTeam): 
 }
 
 /**
- * This device has left the team alone, because taking all devices out needs the person's oldest phrase. To the members,
+ * Only this device has left the team, because taking all devices out needs the person's oldest phrase. To the members,
  * that looks like a sign-out, which a thief could have made. So only an admin can let the device back in.
  */
 function leftBehind({ ports }: OwnAccount, { name: team }: ListedTeam): Reason {

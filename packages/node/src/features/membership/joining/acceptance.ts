@@ -47,6 +47,7 @@ export async function seekAcceptance(asker: Asker): Promise<Acceptance> {
 
 function byInvite(method: By<"invite" | "recovery-by-invite">, asker: Asker): Promise<Acceptance> {
   const { token } = method;
+  // A readmitted person's refused join repeats as a recovery: the phrase admits, and the invite only names members.
   const credentials =
     method.kind === "invite"
       ? inviteCredentials(token, asker.newcomer)
@@ -56,9 +57,9 @@ function byInvite(method: By<"invite" | "recovery-by-invite">, asker: Asker): Pr
 }
 
 /**
- * A member asks a node that it does not know to *enrol*: to sign its own admission. A former member must decline,
- * because enrolling would make its user a second person. Only a member with an old copy would ask it to. The "it" in
- * the error is that member, and the code `unavailable` lets the join go on to the next one.
+ * A member asks a node that it does not know to *enrol*: to sign its own admission. A former member (`mayEnrol` is
+ * false) declines, or its user would become a second person. Only a member with an old copy would ask it to. The "it"
+ * in the error is that member, and the code `unavailable` lets the join go on to the next one.
  */
 function withoutEnrolment(credentials: Credentials): Credentials {
   const enrol = (): Promise<never> =>

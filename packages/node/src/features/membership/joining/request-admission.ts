@@ -198,7 +198,7 @@ function hasInvite({ inviteId }: Contacts): boolean {
   return inviteId !== undefined;
 }
 
-function isAdmin({ inviter, helpers = [] }: Contacts, peer: PubKey): boolean {
+function isInviterAdminOrKeeper({ inviter, helpers = [] }: Contacts, peer: PubKey): boolean {
   return peer === inviter || helpers.some((helper) => helper.peer === peer && helper.admits);
 }
 
@@ -217,8 +217,8 @@ function isAnswer({ code }: LatticeError): boolean {
   return code !== "unavailable" && code !== "closed";
 }
 
-/** Other answers, such as a limit that a keeper has reached, say nothing about the invite. */
-function isRefusal({ code }: LatticeError): boolean {
+/** An answer may also be about something else: a limit that a keeper has reached says nothing about the invite. */
+function refusesInvite({ code }: LatticeError): boolean {
   return code.startsWith("invite-") || code === "permission-denied";
 }
 
@@ -262,9 +262,11 @@ function nobodyAvailable(contacts: Contacts, failures: Failures): Reason {
   // A refusal by the inviter would have ended the join, so the inviter has not answered. The user must wait for the
   // inviter if another contact does not know the invite, or if an admin or keeper has refused.
   const isInviteUnknown = tried.some((each) => codeIn(each)?.data["cause"] === "unknown-invite");
-  const adminFailures = [...failures].filter(([peer]) => isAdmin(contacts, peer)).map(([, each]) => each);
+  const adminFailures = [...failures]
+    .filter(([peer]) => isInviterAdminOrKeeper(contacts, peer))
+    .map(([, each]) => each);
   const needsInviter = isInviteUnknown || (hasInvite(contacts) && adminFailures.some(isAnswer));
-  const verdict = adminFailures.some(isRefusal) ? "refuse this invite" : "cannot admit this node now";
+  const verdict = adminFailures.some(refusesInvite) ? "refuse this invite" : "cannot admit this node now";
   const cause = needsInviter
     ? `the inviter does not answer, and the others ${isInviteUnknown ? "do not know this invite" : verdict}`
     : `no ${needed} is available`;
@@ -282,7 +284,7 @@ function nobodyAvailable(contacts: Contacts, failures: Failures): Reason {
 
 function titleOf(contacts: Contacts, peer: PubKey): string {
   if (peer === contacts.inviter) return "inviter";
-  return isAdmin(contacts, peer) ? titleOfAdmins(contacts) : "member";
+  return isInviterAdminOrKeeper(contacts, peer) ? titleOfAdmins(contacts) : "member";
 }
 
 /** An invite does not say which of those who admit are keepers. Only an encrypted store can have one. */

@@ -9,8 +9,9 @@
  *
  * A cut keeps only the writes that its author has. So this node first makes sure that its copy is complete. That is
  * *certain* if it has a write of the member from after the revocation's time, because an author's writes arrive in
- * order. It is *likely* if nothing shows a gap, and otherwise *doubtful*. A *checkpoint* is an admin's op that replaces
- * a child's old writes by a snapshot, which makes them final.
+ * order. It is *likely* if nothing shows a gap, and otherwise *doubtful*, as it always is unless `isWhole` holds and
+ * `#mayGoBack` does not. A doubtful copy waits, except before a *checkpoint*: an admin's op that replaces a child's old
+ * writes by a snapshot, which makes them final.
  */
 import { bytesKey, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import { writeCut, type Store } from "@lattice/kernel";
@@ -115,7 +116,7 @@ export class ChildCuts {
       const tips = unkeptTips(child, revocation, cut!);
       if (tips.length > 0) await write(tips);
     } else if (duty === "repeat") {
-      // The row adds up the tips of all cuts, but an op with more than `CUT_TIPS_MAX` would have no effect.
+      // `cut.tips` joins the tips of all cut ops, but an op with more than `CUT_TIPS_MAX` would have no effect.
       await write(cut!.tips.slice(0, CUT_TIPS_MAX) as IntentionId[]);
     } else if (duty === "write") {
       if (!isUrgent && completenessOf(this.#copyOf(child, revocation)) === "likely") {

@@ -9,7 +9,7 @@
  *
  * An invite is a key too, and those that a target could use end with it. *Closing* one revokes it, and cuts the uses
  * that this node has not seen. *Withdrawing* one only makes members refuse it. A key *outranks* those that it may
- * revoke. A *recovery key* is the one that a person's recovery phrase opens.
+ * revoke. A *recovery key* is the one that a person's recovery phrase opens. A *grant* is an op that gives a role.
  */
 import { assertEffect, writeCut, type Store } from "@lattice/kernel";
 import type { Checkpoint } from "@lattice/kernel/internal/pruning";
@@ -111,8 +111,7 @@ export class Revoker {
 
     const outcome = this.#preview(root, request);
     if (request.isDryRun === true) return outcome;
-    // This throws if other people would lose their role, and the user has neither accepted that nor chosen to keep
-    // them.
+    // This throws on the warning `wouldEvict`, which the preview has only if the user has not decided on those people.
     if (request.force !== true) assertNoEviction([outcome]);
 
     await this.#write(root, request);
@@ -142,8 +141,8 @@ export class Revoker {
     const { system } = root;
     const { targets, role, sinceMs } = request;
     const isDryRun = request.isDryRun === true;
-    // To *evict* people is to cut their admission. A caller that accepts an eviction has shown the preview itself, so
-    // the warnings need not repeat it.
+    // To *evict* people is to cut their admission. The user may accept that, or admit them again (`keepsAdmitted`). A
+    // caller that accepts it has shown the preview itself, so the warnings need not repeat it.
     const isEvictionAccepted = request.evictsAdmitted === true;
     // A repeated removal loses nothing, because the first one has cut the same writes.
     const isSameRemoval = (earlier: Revocation): boolean =>
@@ -151,8 +150,7 @@ export class Revoker {
       earlier.untilMs === sinceMs &&
       includesBytes(targets, earlier.member);
     const isRepeated = revocationsIn(system).values().some(isSameRemoval);
-    // The warning about the targets' cut writes names this key. Without one, that warning is left out.
-    const member = isEvictionAccepted || isRepeated ? undefined : targets[0];
+    const targetToWarnOf = isEvictionAccepted || isRepeated ? undefined : targets[0];
     // `usedBy` is a key, which is empty until the invite is used up.
     const isUnused = (invite: PubKey): boolean => system.invite(keyInviteId(invite))?.usedBy.length === 0;
 
@@ -162,7 +160,7 @@ export class Revoker {
     if (isDryRun) warnings.push(...cutErasureWarnings(root, plan, ports));
     if (evicted.length > 0 && request.keepsAdmitted !== true && !isEvictionAccepted)
       warnings.push(wouldEvict(evicted, request.force === true));
-    warnings.push(...cutWriteWarnings(root, { cut, member, isDryRun }, ports));
+    warnings.push(...cutWriteWarnings(root, { cut, member: targetToWarnOf, isDryRun }, ports));
     // Only a cut at an earlier time can undo changes of the members that this node has seen.
     if (sinceMs !== undefined) warnings.push(...undoneChangeWarnings(root, plan));
     if (role === Role.UNSPECIFIED) {
@@ -174,6 +172,7 @@ export class Revoker {
     warnings.push(...groupInviteWarnings(root, plan, { isDryRun, nowMs: ports.clock.now() }));
     // A target that stays an admin keeps its right to write, so its unseen writes are not at risk.
     if (!mayAdminister(role)) warnings.push(...unseenWriteWarnings(root, request, ports));
+    // If the sync before the revocation has failed, somebody may have joined unseen with an invite that is now closed.
     if (!request.isSynced && inviteEndingsOf(plan).toClose.some(isUnused))
       warnings.push(unseenJoinsWarning(root));
     return warnings;
@@ -197,7 +196,7 @@ export class Revoker {
     const time = sinceMs === undefined && { atMs: BigInt(this.#timeAfter(root, targets)) };
     const nonces = targets.map(() => random.bytes(NONCE_BYTES));
     const revocations = targets.map((member, at) => {
-      // A member must not choose its own cut, so this node lists none of its own writes.
+      // A member that chose its own cut could replace it later. So this node lists none of its own writes.
       const seen = equalBytes(member, root.author) ? undefined : seenWrites(unready, { member, sinceMs });
       const children = childrenOf(member).map(({ id }) => id);
       return revocationStep(root, plan, {
@@ -260,8 +259,8 @@ export class Revoker {
       const closings = inviteClosingSteps(root, plan, this.#options.random);
       if (closings.length > 0) await actor.write(closings);
 
-      // *Planted* keys are those that a target has tried to add before the store had people. They have no role, but
-      // could still become its devices. A lower role leaves them alone.
+      // *Planted* keys are those that a target has tried to add before an upgrade let members have several keys. They
+      // have no role, but a backdated upgrade would make them its devices. A lower role leaves them alone.
       const planted = isRemoval ? plantedKeys(root, revoked) : [];
       const revealed = findTargets().filter(isDue);
       // Planted keys wait until no revealed one is left. A later pass finds them again.

@@ -1,7 +1,7 @@
 /**
  * Makes another person, the *heir*, the only owner of a team, when its owner asks for that (people.md §5). Messages
- * call this a hand-over. `root` is the store that lists the members. A *person* is a group of keys: devices, invites,
- * and the recovery keys that its phrases open.
+ * call this a hand-over of first place. `root` is the store that lists the members. A *person* is a group of keys:
+ * devices, invites, and the recovery keys that its phrases open.
  *
  * Among owners, the one that got the role earlier *outranks* the others, and may revoke them. So a promotion alone
  * would leave the heir below all present owners, and any of them could remove it. A transfer therefore also lowers

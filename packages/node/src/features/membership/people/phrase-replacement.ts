@@ -129,8 +129,8 @@ export async function retireKeys(
       // `signature` is only for a step down that another member writes on a key's behalf. Here the key writes its own.
       const stepDown = { ...ending, signature: new Uint8Array(0) };
       await actor.write([systemStep({ oneofKind: "stepDown", stepDown })]);
-      // Only a revocation keeps a key from backdating its ops. A node that outranks the key writes one later, without
-      // being asked. But no key outranks the one that has signed the *genesis*, the store's first write.
+      // A node that outranks the key later adds the missing revocation, without being asked. But no key outranks the
+      // one that has signed the *genesis*, the store's first write.
       if (equalBytes(key, root.history.genesis.intention.author))
         leftToDo.push(
           reason`the old phrase has created the store, so modified software can still use it: if it has leaked, ${advice("copy-store", "copy the store")}`,

@@ -60,7 +60,7 @@ export async function planDeletion(parts: AccountParts, request: LeaveRequest): 
   await assertNoStrandedData(own, request);
   const newerAccountWarnings = checkNewerAccount(own, teams, request);
   const teamsTo = (fate: Fate): Store[] => teams.filter((root) => fateOfTeam(root) === fate);
-  // A team with other people is left. Any other is destroyed if the person owns it, and otherwise stays as it is.
+  // A team with other people is left. Any other is destroyed, but only an owner can do that, so otherwise it stays.
   const shared = teamsTo("leave");
   for (const root of shared) await assertMayLeave(own, root, request);
   const owned = teamsTo("destroy");

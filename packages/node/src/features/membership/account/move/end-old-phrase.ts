@@ -29,13 +29,14 @@ const REPEAT = advice("give-old-phrase", "repeat this with the old phrase");
 
 /**
  * Returns the old phrase, and the phrases of the person's still earlier accounts, which should end too. If the user has
- * given the old words, the move has noted all of them in the new account, encrypted for the new phrase.
+ * given the old words, the new account has all of them in its notes. Only the new phrase decrypts those, and this
+ * device has it only while it is *unsaved*: until the user types it back.
  */
 export function oldPhrasesOf(own: OwnAccount, old: OldPhrase): OldPhrase[] {
-  const { unsaved } = own.phrase;
-  if (old.words === undefined || unsaved === undefined) return [old];
-  const earlier = withFormerPhrases(own.notes, unsaved).filter(
-    (each) => each !== unsaved && each !== old.words,
+  const newWords = own.phrase.unsaved;
+  if (old.words === undefined || newWords === undefined) return [old];
+  const earlier = withFormerPhrases(own.notes, newWords).filter(
+    (each) => each !== newWords && each !== old.words,
   );
   return [old, ...earlier.map((words) => ({ words, phraseKey: keysOfPhrase(words).publicKey }))];
 }
@@ -92,9 +93,10 @@ export async function endInFormerAccount(
     // The result is dropped. It would advise copying the store, because the phrase has created it, and that advice does
     // not fit an account.
     if (canRecoverWith(root, phraseKey)) await endIn(own, root, { phraseKey, words });
-    const isHeard = await custody.catchUp(root, signal);
+    // The phrase works on other copies until they get this change, so the user is warned if it may be only here.
+    const hasSynced = await custody.catchUp(root, signal);
     const isAlone = membership.peersOf(root).length === 0;
-    return isHeard || isAlone || !holdings.hasUnsentWrites(root) ? [] : [stillOpens];
+    return hasSynced || isAlone || !holdings.hasUnsentWrites(root) ? [] : [stillOpens];
   } finally {
     // A copy that was fetched only for this would show as a store that the account lacks.
     const copy = own.storeOf(hash);

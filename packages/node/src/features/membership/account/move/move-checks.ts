@@ -1,8 +1,8 @@
 /**
  * Decides whether a device may move into another account (accounts.md). Core; `prepareMove` gathers the facts.
  *
- * A move takes along only what is on the device, and then deletes its copy of the old account. So it is refused if it
- * would lose something, unless the user forces it.
+ * A *move* takes along only the teams and private tables that are on the device, and then deletes its copy of the old
+ * account. So it is refused if it would lose something, unless the user forces it.
  */
 import { advice, coded, LatticeError, reason } from "@lattice/model";
 
@@ -14,8 +14,8 @@ export interface MoveFacts {
   /** The user has given the old account's recovery phrase, or it is still on this device. */
   readonly hasOldPhrase: boolean;
   /**
-   * Whether this device's teams have the new account's phrase already. `not-given`: the device follows a link without
-   * those words, from an account that was created without asking the user.
+   * Whether this device's teams have the new account's phrase already. `not-given`: the user has typed no phrase, but
+   * opened a link to the new account. That works only if the old account was created without asking them.
    */
   readonly newPhrase: "not-given" | "in-all-teams" | "not-in-all-teams";
   /** The move only replaces the old phrase, which may be lost, so that phrase is not required. */
@@ -31,14 +31,15 @@ export interface MoveFacts {
 export function checkMove(move: MoveFacts): "go" | "check-circles" | "may-lack-data" | "needs-old-phrase" {
   if (move.force) return "go";
   if (!move.isCurrent || !move.hasAllFiles) return "may-lack-data";
-  // An account that was created without asking still has its phrase on the device. And without the new words, the
+  // An account that was created without asking still has its phrase on the device. And without the new phrase, the
   // device cannot change to another person (see below), so no circle is lost.
   if (move.newPhrase === "not-given") return "go";
   // A user who has joined a team from both accounts is two persons there. With both phrases, the move takes this device
   // to the other person, which may be in fewer circles.
   if (move.hasOldPhrase) return "check-circles";
-  // A key can remove only younger keys of its person. So a phrase that this device adds to a team now could not remove
-  // the device after a theft. So the new account must keep the old phrase, unless the new one is in all teams already.
+  // A key can remove only younger keys of its person. If Ann's laptop adds the new phrase to a team now, only the old
+  // phrase can remove the laptop after a theft. So the move needs the old words, to save them in the new account,
+  // encrypted for the new phrase.
   return move.isRenewal || move.newPhrase === "in-all-teams" ? "go" : "needs-old-phrase";
 }
 

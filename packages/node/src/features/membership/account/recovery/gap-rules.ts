@@ -140,7 +140,7 @@ export function isUninformed(keeper: KeeperFacts): boolean {
 
 /**
  * The gap's problem code replaces the code of its cause, so the gap's data names the cause. An app can then write its
- * own text for it.
+ * own text for it. A cause that has a gap's code itself would add nothing.
  */
 function causeIn(why: Reason | undefined): { cause?: ProblemCode } {
   const cause = why && codeIn(why)?.code;

@@ -39,10 +39,9 @@ export async function removeFromAccount(asked: RemovalRequest, parts: RemovalPar
   const { device, phrase } = request;
   if (phrase !== undefined) own.phrase.assert(phrase);
   const admittingRoot = rootThatAdmitted(device, parts);
-  // This node can undo only those writes of a thief that it has, so it first syncs with the keepers (`tell`). A *newer
-  // phrase*, which the removed device has added to a team, would go with that device. A user who has neither given the
-  // account's phrase nor accepted that loss may depend on it. The teams then sync too, because this node may not have
-  // heard of it yet.
+  // Say Ben has lost his phrase, and made a *newer* one on his phone. It would go with the phone, and lock him out. It
+  // is at stake unless he gives the account's phrase or accepts the loss. The teams then sync with their keepers
+  // (`tell`) to find it. The account always does, because this node can undo only those writes of a thief that it has.
   const isPhraseAtStake = mayTakePhraseUnasked(request);
   const roots = isPhraseAtStake ? [account, ...own.otherRoots()] : [account];
   await Promise.all(roots.map((root) => own.encryption.keepers.tell(root)));
@@ -54,11 +53,12 @@ export async function removeFromAccount(asked: RemovalRequest, parts: RemovalPar
   // cut.
   const sinceMs = request.sinceMs ?? earliestCutMs(account.system, device);
   const view = { system: account.system, founder: account.history.genesis.intention.author };
-  // A cut from too early a time would undo the creation of the account, so it starts after that at the earliest.
-  const cutMs = cutTimeAfterFounding(account, [device], sinceMs);
+  // A cut from too early a time would undo the creation of the account, so it starts after that at the earliest. Only
+  // the rules need this time: each revocation takes `sinceMs`, and moves it for its own root.
+  const accountCutMs = cutTimeAfterFounding(account, [device], sinceMs);
   const verdict = stepsInAccount(view, {
     ...request,
-    sinceMs: cutMs,
+    sinceMs: accountCutMs,
     isInAccount: admittingRoot === account,
   });
   if (verdict.kind === "too-late-to-keep") throw tooLateToKeep(own, verdict.device, nameOf);
@@ -73,7 +73,10 @@ export async function removeFromAccount(asked: RemovalRequest, parts: RemovalPar
   return planForTeams({ ...request, sinceMs, nameOf }, { own, view, outcome });
 }
 
-/** The teams keep every device that the account keeps. `outcome` is undefined if the account had nothing to revoke. */
+/**
+ * A cut takes along the devices that `device` has added, except those in `keep`. The teams keep every device that the
+ * account keeps. `outcome` is undefined if the account had nothing to revoke.
+ */
 function planForTeams(
   request: RemovalRequest & Pick<RemovalPlan, "nameOf">,
   { own, view, outcome }: { own: OwnAccount; view: AccountView; outcome: RoleOutcome | undefined },
@@ -121,7 +124,6 @@ function rememberNames(own: OwnAccount, root: Store): RemovalPlan["nameOf"] {
   return (key) => nameByKey.get(bytesKey(key)) ?? (root.system.deviceName(key) || own.nameOf(key));
 }
 
-/** Throws if the removal would take a newer phrase along. */
 async function assertSparesNewerPhrase(parts: RemovalParts, request: RemovalRequest): Promise<void> {
   const { teams, warnings } = await parts.dryRun(request);
   const ofTeams = teams.flatMap(({ outcome }) => outcome.warnings ?? []);
@@ -135,6 +137,7 @@ async function assertSparesNewerPhrase(parts: RemovalParts, request: RemovalRequ
  * remove it.
  */
 async function assertNoTeamRefuses(parts: RemovalParts, request: RemovalRequest): Promise<void> {
+  // Unlike a plain dry run, a *rehearsal* fetches what only the device holds, and fails if the real removal would.
   const { failures } = await parts.dryRun({ ...request, isRehearsal: true });
   const refusals = failures
     .map(({ team, error }) => reason`${team}: ${reasonOf(error)}`)
