@@ -4,6 +4,9 @@
  *
  * The phrase determines the account's *genesis*, the first write, which identifies the store. So the user needs only
  * the address of a device or a keeper that has the account. Each step can be repeated.
+ *
+ * The plan's verdict is `inside` if this device is in the account already, and can read it. Otherwise the device must
+ * join the account first, and the verdict says whom to ask.
  */
 import type { Store } from "@lattice/kernel";
 import { LatticeError, say, type Reason } from "@lattice/model";
@@ -31,7 +34,10 @@ export interface RecoveryRequest extends Pick<JoinChoices, "name" | "force" | "s
   readonly keeper?: string | undefined;
 }
 
-/** Enters the account with its phrase, and then each team that it has ever listed. Returns those that have failed. */
+/**
+ * Enters the account with its phrase, and then its teams. It also tries those that the account lists as gone, because a
+ * thief may have written that. Returns the other teams that have failed.
+ */
 export function recover(tasks: AccountTasks, request: RecoveryRequest): Promise<TeamFailure[]> {
   return tasks.parts.joiner.duringRecovery(() => runRecovery(tasks, request));
 }
@@ -59,7 +65,7 @@ async function runRecovery(
   // An earlier join with the phrase may have entered the root like any other store, without making it the account.
   if (copyBeforeSync !== undefined && own.isActive(copyBeforeSync))
     await own.inTurn(() => chooseAccount(own, genesisHash));
-  // This sync may be the first to show that the account has removed this device.
+  // A copy can say `inside` although the account has removed this device. So the device syncs, and plans again.
   if (planRecovery(factsOf(own, copyBeforeSync, keeper)) === "inside") await syncAccount();
   const copy = own.storeOf(genesisHash);
   const verdict = planRecovery(factsOf(own, copy, keeper));
@@ -84,7 +90,7 @@ async function runRecovery(
   const failures = await joiner.enterAll({ ...choices, phrase, onLoss });
 
   // Each recovery adds a device, and a person can have only so many. So `makeRoom` removes devices that have long been
-  // silent. They must leave the account too, so none is removed if this node may not write to the account.
+  // silent. They go from the account and its teams together, so none goes if this node may not write to the account.
   const roots = own.writableRoot ? [own.writableRoot, ...own.teams()] : [];
   const removals = await retirements.makeRoom(roots, { ...choices, phrase });
   joiner.noteRecoveryWarnings([...lossByText.values(), ...removals]);

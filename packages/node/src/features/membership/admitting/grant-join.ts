@@ -109,6 +109,7 @@ function findInvite({
 async function grantByPhrase(attempt: JoinAttempt, recovery: Recovery): Promise<sync.Enrol | undefined> {
   const { store, peer } = attempt;
   const { system } = store;
+  // `consent` is the key's signed agreement to belong to its person. `sealed` is its secret, which the phrase decrypts.
   const { key, consent, sealed } = recovery;
   assertMayServeRecovery(attempt, key);
   // A thief may have archived the store, or raised its *level*, the version of its protocol, beyond any software.
@@ -124,8 +125,7 @@ async function grantByPhrase(attempt: JoinAttempt, recovery: Recovery): Promise<
   }
 
   const offer = await enrolNewcomer(attempt, key, consent);
-  // The phrase opens `sealed`, which is the encrypted secret of the recovery key. `after` names the earlier removals of
-  // the peer, which the admission undoes.
+  // `after` names the earlier removals of the peer, which the admission undoes.
   return offer && { ...offer, sealed, after: system.revocationsOf(peer) ?? NOTHING };
 }
 
@@ -137,8 +137,9 @@ function assertMayServeRecovery({ store, isShutOutByOthers }: JoinAttempt, recov
     throw new LatticeError("unavailable", "this node has left the store, or is about to");
 
   // Say Ann removes Ben with all his keys. His laptop never gets that op, so its copy still accepts his phrase. It only
-  // sees that Ann or a keeper refuses it, and leaves the recovery to them. The laptop still answers if no other person
-  // could have removed the phrase, or if only Ben's own devices refuse it. A thief may have removed the laptop then.
+  // sees that Ann or a keeper refuses it, and leaves the recovery to them. Refusals by Ben's own devices do not count,
+  // because a thief may hold one, and could then block his recovery. The laptop also answers if no other person may
+  // revoke the phrase, because its own removal then says nothing about the phrase.
   const mayRemovePhrase = (key: PubKey): boolean =>
     !isSamePerson(system, key, recoveryKey) && roster.mayRevoke(key, recoveryKey);
   if (isShutOutByOthers?.(store) === true && system.memberKeys().some(mayRemovePhrase))

@@ -12,6 +12,8 @@
  *
  * A revocation has a *cut*, which names the key's last writes that count. A *step down* has none, and goes by dates
  * alone. Within a person, an older key may revoke a younger one, so the actor needs enough *rank*.
+ *
+ * Each grant names a person. So a key can be in two persons, as when a thief makes a stolen key join another one.
  */
 import { advice, coded, equalBytes, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
 import { writeStepDown, type Store } from "@lattice/kernel";
@@ -85,7 +87,7 @@ export class RoleWriter {
     // writes.
     const targets = role === Role.UNSPECIFIED ? keysToRemove(system, member) : keys;
     const devices = devicesAmong(root, keys);
-    // The person is read now, because the member may show in another one after its revocation.
+    // The person is read now, because `personOf` may name the member's second person after the revocation.
     const person = system.personOf(member);
     const findTargets = () => keysAbove(system, person, role);
     // After a crash or concurrent changes, some keys of the person can be below the new role. They are raised to it.
@@ -93,8 +95,8 @@ export class RoleWriter {
 
     const revoked = await this.#revoker.revoke(root, { ...request, targets, findTargets });
     // A key that has lost its whole role by the cut must not come back through a grant.
-    const staying = below.filter((key) => roster.can(key, "read"));
-    const { warnings } = await raise(root, staying, request);
+    const belowWithRole = below.filter((key) => roster.can(key, "read"));
+    const { warnings } = await raise(root, belowWithRole, request);
     return { from, to: role, devices, ...revoked, warnings: [...revoked.warnings, ...warnings] };
   }
 
@@ -111,7 +113,7 @@ export class RoleWriter {
     const devices = devicesAmong(root, targets);
     const from = roster.roleOf(member);
     const warnings: Reason[] = deviceRemovalWarnings(root, member, targets);
-    if (this.#takesNewerPhraseUnasked(root, request, targets))
+    if (this.#mayLockUserOut(root, request, targets))
       warnings.unshift(takesNewerPhrase(root, [member, ...devicesAmong(root, targets.slice(1))]));
 
     // `isOfDevice` keeps the key out if its person is readmitted. A store in the format of an early release has no
@@ -119,10 +121,10 @@ export class RoleWriter {
     const revocation = { ...request, targets, findTargets, keptDevices, isOfDevice: system.hasPeople() };
     const revoked = await this.#revoker.revoke(root, revocation);
 
-    // A key that is in two persons keeps the role that the actor could not take. A dry run cannot find those, because
-    // all targets still have their roles.
-    const staying = request.isDryRun === true ? [] : devicesAmong(root, targets);
-    for (const key of staying)
+    // A target that is still a device has a grant in a second person, which the actor could not end. A dry run cannot
+    // find those, because all targets still have their roles.
+    const inSecondPerson = request.isDryRun === true ? [] : devicesAmong(root, targets);
+    for (const key of inSecondPerson)
       warnings.push(
         `${system.memberName(key) || "the device"} has joined another person too: ask an admin to remove it`,
       );
@@ -130,14 +132,14 @@ export class RoleWriter {
   }
 
   /**
-   * Whether the removal takes along one of the `newerPhrases`, and the user has not confirmed that it should go. They
-   * confirm it with their earlier phrase, which shows that they do not depend on the newer one, or with
-   * `withoutPhrase`.
+   * Whether the removal takes along one of the `newerPhrases`, which may be the only phrase that the user has. It may
+   * also be a thief's, and must then go. The user says so by giving their earlier phrase, or with `withoutPhrase`.
+   * Otherwise callers see the warning in a dry run, and refuse the removal.
    */
-  #takesNewerPhraseUnasked(root: Store, { phrase, withoutPhrase }: Acting, targets: PubKey[]): boolean {
+  #mayLockUserOut(root: Store, { phrase, withoutPhrase }: Acting, targets: PubKey[]): boolean {
     const newer = this.#options.account.newerPhrases(root);
     if (withoutPhrase === true || !targets.some((key) => includesBytes(newer, key))) return false;
-    // A user who types the newer phrase shows that it is not a thief's.
+    // A user who types the newer phrase shows that it is their own, so the risk remains.
     return phrase === undefined || includesBytes(newer, givenActor(root, phrase, this.#options).key);
   }
 

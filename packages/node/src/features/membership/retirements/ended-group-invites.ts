@@ -3,8 +3,8 @@
  * several `uses`.
  *
  * Every removal of a device or a recovery key ends all those invites, because the removed member could use one to
- * return under new keys. Any member can cause that, even by leaving or by removing an old device. Newcomers are then
- * refused, and the invite's maker would not know why.
+ * return under new keys. Any member can cause that by removing an old device, or by leaving, which revokes their other
+ * keys. Newcomers are then refused, and the invite's maker would not know why.
  *
  * Lowering a member's role ends those that this member has made or used, because they would give the old role back.
  */
@@ -79,7 +79,7 @@ function demotedHolders(
  */
 function recentRemovals(system: SystemState, key: PubKey, nowMs: number): weaver.Revocation[] {
   // A removal leaves no role, and has a `cut`, which names the key's last writes that count. Without a cut, the key has
-  // only given up its role by itself. That ends no invite, and neither does revoking another invite.
+  // only given up its role by itself. That alone is not a removal, and neither is revoking another invite.
   return grantsOf(system, key)
     .flatMap(({ kind, revocations }) => (kind === KeyKind.INVITE ? [] : revocations))
     .filter(({ cut, role }) => cut !== undefined && role === Role.UNSPECIFIED)

@@ -53,7 +53,8 @@ export interface WriteFacts {
 
 /**
  * Says why a move must look at a write of the root: it is `due` to be copied, was `doubled`, or is `cut`, so that its
- * copy must be taken back. Only a merge can repair the last two.
+ * copy must be taken back. Only a merge can repair the last two. A cut write counts even if it has never moved, because
+ * it may have hidden an older value from an earlier move.
  */
 export function kindOf(write: WriteFacts): MovedOp<object>["kind"] | undefined {
   if (write.isCut) return write.merges && !write.isTakenBack ? "cut" : undefined;

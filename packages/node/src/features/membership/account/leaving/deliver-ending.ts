@@ -10,16 +10,18 @@ import { teamName } from "../../../../stores/store-name.ts";
 import type { OwnAccount } from "../own-account.ts";
 import { deliveryStep } from "./leaving-rules.ts";
 
-/** Sends the destruction of a team to its keepers, or else to its members. Returns warnings about those that lack it. */
+/** Sends the destruction of a team to its keepers, or else to its members. Returns warnings if any lack it. */
 export async function announceDestruction(
   own: OwnAccount,
   root: Store,
   signal: AbortSignal,
 ): Promise<Reason[]> {
+  // `untold` first syncs with each keeper, and then returns those that still lack this node's writes.
   const keepersBehind = await own.encryption.keepers.untold(root);
   const refusing = keepersBehind.filter((keeper) => isRefusing(own, root, keeper));
   const warnings = refusing.map((keeper) => copyMayStay(own.ports.membership.labelOf(root, keeper)));
-  if (keepersBehind.length > refusing.length) {
+  const hasUnreachableKeeper = keepersBehind.length > refusing.length;
+  if (hasUnreachableKeeper) {
     const text = "a keeper has not heard of that yet: keep this device online until it has";
     return [...warnings, coded("keeper-unreachable", {}, text)];
   }
@@ -43,6 +45,7 @@ export async function deliverEnding(own: OwnAccount, root: Store, signal: AbortS
   const step = deliveryStep({
     isLeaving: isLeaving(),
     isDestroyedHere: isDestroyedHere(own, root),
+    // Nobody takes the writes of a device that is *outside*: it has left, or was removed.
     hasListeners: membership.peersOf(root).length > 0 && !departures.isConfirmedOutside(root),
     hasWillingKeeper: membership.keepersOf(root).some((keeper) => !isRefusing(own, root, keeper)),
   });

@@ -29,7 +29,7 @@ export async function removeFromTeam(
   if (!hasReachedAllKeepers) assertKnowsDevice(own, root, plan.device);
 
   // The recovery phrase loses its key in the team if the device has added that key. `cover.restore` then adds a fresh
-  // one.
+  // one, so `cover.withoutWarning` drops the warning about that loss.
   const cover = new PhraseCover(own, root);
   const removals: TeamRemoval[] = [];
   for (const device of plan.devices) {

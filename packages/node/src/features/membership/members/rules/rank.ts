@@ -55,8 +55,8 @@ export function judgeRank(root: RootView, revoking: Revoking): RankVerdict {
 
 /**
  * Skips each target that both has no role any more and is not outranked by the actor. Otherwise a device that has long
- * gone could block the removal of its person. It skips none if too little would be left: the removal of one device
- * needs that device, which is the first target, and any other revocation needs some device.
+ * gone could block the removal of its person. The removal of one device needs that device, which is the first target,
+ * and any other revocation needs some device. If that would be missing, none is skipped, so the revocation is refused.
  */
 function withoutFormerSeniors({ system, roster }: RootView, revoking: Revoking): readonly PubKey[] {
   const { actor, targets, isOfDevice } = revoking;
