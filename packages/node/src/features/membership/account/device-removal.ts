@@ -24,7 +24,7 @@ import type { TeamFailure } from "./teams/team-joiner.ts";
 
 type RemovalState =
   | { kind: "in-account"; request: RemovalRequest }
-  /** The account may still have members of another person, and teams that are not on this device. */
+  /** People whom a thief has admitted may still be in the account, and this device may lack some of its teams. */
   | { kind: "out-of-account"; plan: RemovalPlan }
   /** The device is still in the teams. `failures` has the teams that this node could not enter. */
   | { kind: "in-teams"; plan: RemovalPlan; failures: TeamFailure[] }

@@ -82,6 +82,8 @@ function describeTeam(own: OwnAccount, root: Store): Team {
 
 async function teamGaps(own: OwnAccount, root: Store, trustsKeeper: KeeperTest): Promise<Gap[]> {
   const team = describeTeam(own, root);
+  // These would defeat a recovery, whatever the keepers have. A *cut checkpoint* is a snapshot whose author's removal
+  // has undone it, so a new device refuses it.
   const gaps = entryGaps(team, {
     newerPhrase: newerPhraseFindings(own, root)[0],
     noRoom: whyNoRoom(own, root),

@@ -37,12 +37,12 @@ export async function saveAccount(tasks: AccountTasks, move: Mover, request: Sav
 
 async function finishMove(own: OwnAccount, mover: Mover, phrase: string | undefined): Promise<Reason[]> {
   const move = pendingMove(own.ports.inventory)!;
-  // A device that leaves an implicit account through a link is given no phrase. The record of its move has the old
-  // phrase unencrypted, so finishing that move needs no phrase either.
-  const isByLinkAlone = move.unsavedPhrase !== undefined && move.sealedPhrase === undefined;
+  // The move takes the old phrase along, and has usually saved it encrypted for the new one. But a device that leaves
+  // an account made without asking its user needs only a link. It has then saved the old phrase unencrypted.
+  const hasPlainOldPhrase = move.unsavedPhrase !== undefined && move.sealedPhrase === undefined;
   if (phrase !== undefined) own.phrase.assert(phrase);
-  else if (!isByLinkAlone) throw needsPhrase("finishing the move needs the phrase of the new account");
-  // This device is in the new account, so there is nothing to enter.
+  else if (!hasPlainOldPhrase) throw needsPhrase("finishing the move needs the phrase of the new account");
+  // The callback would join the new account, but this device is in it already.
   const { warnings } = await mover.run(
     { phrase, linked: own.rootOrThrow().genesisHash, signal: new AbortController().signal },
     async () => undefined,
@@ -84,7 +84,7 @@ async function listAllRoots(tasks: AccountTasks): Promise<Reason[]> {
 }
 
 /**
- * Gives a connected keeper a moment to confirm the data, because `settle` sends only the root stores, not their
+ * Gives a connected keeper a moment to confirm the data, because `settle` sends keepers only the roots, not their
  * children. The caller would otherwise report an account as unsaved just before it is saved.
  */
 async function awaitConfirmation(tasks: AccountTasks): Promise<void> {

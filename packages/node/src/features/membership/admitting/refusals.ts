@@ -44,6 +44,7 @@ const REFUSALS = {
     problem: "removed",
     text: "this node was removed after the invite was made: ask for a new one",
   },
+  // Many people have seen an invite for a group, and the former device that shows it may be stolen.
   loneDevice: {
     code: DENIED,
     problem: "removed",

@@ -69,8 +69,8 @@ export function enrolByTicket(ticket: Signer, offer: Offer, newcomer: Newcomer):
 }
 
 /**
- * `heads` are the latest changes of the members that the newcomer's link knows. The admission cites them, so the device
- * is a member only in a log that has them.
+ * `heads` are the latest changes of the members, as listed in the link that has led the newcomer here. A log without
+ * them may hide a removal. So the admission cites them, and counts only in a log that has them.
  */
 export function enrolByRecoveryKey(
   recovery: Signer,

@@ -93,8 +93,8 @@ function devicesToAdmit(own: OwnAccount, team: Store): PubKey[] {
 
 /**
  * Whether this node has made the link with which a device entered the account. A link is an invite, which anybody who
- * has seen it can use. So the device counts only once it is *confirmed*. That means that a key of its person has ended
- * the invite, and has kept this device as its user.
+ * has seen it can use. So the device counts only once it is *confirmed*: a key of its person has closed the invite,
+ * and has named this admission as the one that counts.
  */
 function hasLinked({ system, author }: Store, device: PubKey): boolean {
   // `ticket` is the invite's own key, which signs the admission of its user.

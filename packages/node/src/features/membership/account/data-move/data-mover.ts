@@ -66,6 +66,7 @@ export class DataMover implements NodeFeature {
   }
 
   attach(store: Store): void {
+    // `witnessed` reports new writes in the log.
     if (store.parent === undefined) store.listen({ witnessed: () => this.#request(store.id) });
   }
 
@@ -97,6 +98,7 @@ export class DataMover implements NodeFeature {
     if (store.parent !== undefined) return this.warnings(store);
     const team = this.#teamWithData(store.id);
     if (team === undefined) return [];
+    // A type that can move may still leave some data out, such as "3 rows in circles".
     const what = canMove(store.type) ? store.type.notRecreated?.(store.state!.tables) : "data";
     if (what === undefined) return [];
     return [
@@ -162,13 +164,14 @@ export class DataMover implements NodeFeature {
   }
 
   /**
-   * Moves what the role of this node allows. It waits while a store is partly fetched, because the child may then lack
+   * Resolves like `#move`. It waits while a store is partly fetched, because the child may then lack
    * the records of earlier moves, whose writes would move again.
    */
   async #moveOwnShare(team: TeamStores): Promise<boolean> {
     const { files, partialJoins, pruning } = this.#ports;
     const { root, child } = team;
-    // The *caretaker* is the one device that prunes the child. It alone moves types whose writes could be doubled.
+    // A type either *merges* values into the child, or repeats each write there. Two nodes that repeat a write while
+    // apart would double it. So only the *caretaker*, the one device that prunes the child, may repeat.
     const caretaker = pruning.caretakerOf(child);
     const turn = turnOf({
       mayWrite: child.roster.can(child.author, "write"),
@@ -176,7 +179,8 @@ export class DataMover implements NodeFeature {
       merges: root.type.loadMove !== undefined,
       isCaretaker: caretaker !== undefined && equalBytes(caretaker, child.author),
     });
-    if (turn !== "now") return turn === "never";
+    const isLeftToOthers = turn === "never";
+    if (turn !== "now") return isLeftToOthers;
     const outcome = await moveData(team, { files, signal: this.#stopping.signal });
     if (outcome === "lacks-files")
       void this.#fetchFilesAndRetry(root).catch(this.#ports.logged("fetch the files of a root"));

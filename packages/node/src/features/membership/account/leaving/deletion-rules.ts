@@ -20,7 +20,7 @@ export interface AccountFacts {
   readonly wasOutside: boolean;
   /** It still believes that after the sync. */
   readonly isOutside: boolean;
-  /** The account is deleted. An archived one is out of use too, but does not count. */
+  /** The account is deleted already. False if it is only archived. */
   readonly isDestroyed: boolean;
   /** The device is on its way from another account, whose teams may not be listed here yet. */
   readonly isMoving: boolean;
@@ -36,7 +36,7 @@ export function judgeAccount(
   choices: LeaveChoices,
 ): DeletionRefusal | "end-all" | "clean-up" {
   if (account.wasOutside && !account.isDestroyed) {
-    // The removal was a lie, or is undone. The user expects to clean up only this device, and not to end the account.
+    // A peer has lied about the removal, or it is undone. The user expects to clean up this device, not to end all.
     if (!account.isOutside) return { kind: "not-removed" };
     if (account.hasUnsentRows && choices.force !== true) return { kind: "unsent-rows" };
   }

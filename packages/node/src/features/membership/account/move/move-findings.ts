@@ -5,7 +5,7 @@
  * keys of its person, and can remove only those. So that phrase cannot remove older devices.
  *
  * Say Ann moves her laptop, but not her phone. The phone then sees a phrase in her teams that its account does not
- * know. That is a *newer phrase*.
+ * know. That is a *newer phrase*. An old phrase is *lost* if the move could not take its words along.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, reason, type PubKey, type Reason } from "@lattice/model";

@@ -13,7 +13,7 @@
 export interface TeamFacts {
   /** The person that has the new account's phrase in this team. */
   readonly phraseHolder: "nobody" | "source" | "target";
-  /** The user has typed the new account's phrase. Otherwise this device knows only its public key. */
+  /** The user has typed the new phrase. Otherwise this device seeks its public key in the source alone. */
   readonly hasWords: boolean;
   /** The user's phrases open a recovery key of both persons, and `isMergeSafe` holds. */
   readonly mayMerge: boolean;
@@ -35,7 +35,7 @@ export function teamSteps({ phraseHolder, hasWords, mayMerge, losesCircles, forc
   // the phrase may bring it back, with `add-phrase`.
   if (phraseHolder === "nobody") return hasWords ? ["add-phrase", "list"] : ["list"];
   // Without a merge, this device stays in the source, so the new phrase must act for that person too. `list` would not
-  // add it, because the team already knows it from the target.
+  // add it, because the target has it. A target is sought only with the typed words, so the user has given them.
   if (!mayMerge || (losesCircles && !force)) return ["warn-of-two-persons", "add-phrase", "list"];
   return losesCircles ? ["merge", "warn-of-circles", "list"] : ["merge", "list"];
 }
@@ -58,7 +58,7 @@ export function isMergeSafe({
   hasRevocations,
   isEitherAdmin,
 }: MergeFacts): boolean {
-  // Earlier revocations would also end the role that the target gives this device. Only an admin can lift them.
+  // Earlier revocations would also end the role that the target gives this device. Only an admin can undo them.
   return mayWrite && mayRevokeDevice && (!hasRevocations || isEitherAdmin);
 }
 
@@ -70,8 +70,8 @@ export function isMergeSafe({
 export type MergeWrite = "admit" | "revoke" | "step-down";
 
 export function mergeWrites(source: Record<"isAdmin" | "hasOtherDevices", boolean>): MergeWrite[] {
-  // An admin's revocation ends the device's role in both persons. So it comes first, and the admission then lifts it. A
-  // non-admin's revocation ends only the role in its own person. It comes second, because only an admin could lift it.
+  // An admin's revocation ends the device's role in both persons. So it comes first, and the admission undoes it. A
+  // non-admin's revocation ends only the role in its own person. It comes second, because only an admin could undo it.
   const writes: MergeWrite[] = source.isAdmin ? ["revoke", "admit"] : ["admit", "revoke"];
   // The source keeps its recovery key while it has other devices. That key must revoke them when they move too.
   return source.hasOtherDevices ? writes : [...writes, "step-down"];

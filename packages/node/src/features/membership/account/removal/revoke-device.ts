@@ -39,8 +39,8 @@ export async function revokeDevice(
     device: { keep },
     sinceMs,
     phrase,
-    // `withoutPhrase` allows the removal of a newer phrase that the device has added. A user who has given the
-    // account's phrase does not depend on that one. This also holds in a root in which the given phrase does not sign.
+    // A phrase that the device has added goes with it. That locks out a user who has made it to replace a lost one, so
+    // `withoutPhrase` must allow it. A user who gives the account's phrase is safe, even if that does not sign here.
     withoutPhrase: request.withoutPhrase === true || request.phrase !== undefined,
     isDryRun,
     // A *rehearsal* is a dry run that fails if the real removal would. The account needs none, because it comes first,
@@ -54,7 +54,10 @@ export async function revokeDevice(
   });
 }
 
-/** Whether the phrase is one that the account takes for lost, and the only way to remove the device from the root. */
+/**
+ * Whether only this phrase can remove the device, and it is a *lost* one: it belongs to an earlier account, and the
+ * present account lacks its words. A user who finds it again gives it as `earlierPhrase`.
+ */
 export function onlyEarlierPhraseRemoves(
   own: OwnAccount,
   root: Store,

@@ -4,7 +4,6 @@
  * the team.
  *
  * The removal's *cut* names the device's last writes that count, so all writes beyond it are charged as handed over.
- * The count starts at the latest revocation of any of the person's keys.
  *
  * The bound is for the whole person, who could otherwise multiply it by adding devices beforehand. Writes are counted
  * in the logs, so those that other nodes have taken count too. Files stay where they were taken, so each node notes its
@@ -30,7 +29,7 @@ interface Ledger {
 }
 
 export class Allowance {
-  /** Names the person's latest revocation. So all their devices share it, and a further one starts a new ledger. */
+  /** Names the person's latest revocation. A further one resets the deadline and the files, but not the writes. */
   readonly name: string;
   readonly #root: Store;
   /** All keys that the person has ever had. */
@@ -110,8 +109,9 @@ export class Allowance {
 }
 
 /**
- * The cost of a former member's writes beyond the cuts of its last grant of a role, its `term`. The walk goes back from
- * each of its last writes. After a fork there are several, and `seen` counts their common past once.
+ * The cost of a former member's writes beyond the cuts of its last grant of a role, its `term`. Each revocation of that
+ * grant has a cut, and a write counts in the store only if all of them keep it. A store without a cut takes no
+ * handover, so it costs nothing. After a fork there are several tips, and `seen` counts their common past once.
  */
 function cutBytesOf(store: Store, { root, key }: { root: Store; key: PubKey }): number {
   const term = root.system.isFormerMember(key) ? endedTermsOf(root, key).at(-1) : undefined;
@@ -120,7 +120,7 @@ function cutBytesOf(store: Store, { root, key }: { root: Store; key: PubKey }): 
   const seen = new Set<string>();
   let bytes = 0;
   for (const tip of local.tips(key)) {
-    // A walk ends at the store's first write, whose `seq` is 0, or where a snapshot has replaced the older writes.
+    // The walk back also ends at the store's first write (`seq` 0), at a snapshot, or once the allowance is used up.
     let write = local.get(tip.id)?.intention;
     while (write?.seq && bytes <= HANDOVER_BYTES_MAX && !seen.has(bytesKey(write.id))) {
       const { id, storePrev } = write;

@@ -115,6 +115,7 @@ function systemOpOf(write: Intention): weaver.SystemOp | undefined {
  */
 function isRepetition(system: Store["system"], whole: weaver.SystemOp): boolean {
   const { op } = whole;
+  // The outer `schema` is not the version that is raised. Nodes always write 1 there.
   if (!isNoMoreThan(whole, { schema: 1, op })) return false;
   if (op.oneofKind === "setSchema") {
     const { schema } = op.setSchema;
@@ -134,9 +135,7 @@ function isEncryptionKey(op: weaver.SystemOp): boolean {
   return key !== undefined && isNoMoreThan(op, toSystemOp(key));
 }
 
-/**
- * Whether the op is a note and nothing else. A device writes one with the first message of a chat, to bring its key.
- */
+/** Whether the op is only a note. A device writes one with the first message of a chat, to bring its key. */
 function isCircleNote(op: weaver.SystemOp): boolean {
   const sealedNote = decodeMessage(CircleOp, weaver.SystemOp.toBinary(op))?.sealedNote;
   if (sealedNote === undefined || sealedNote.length === 0) return false;

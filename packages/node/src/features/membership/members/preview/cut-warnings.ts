@@ -75,9 +75,9 @@ export function wouldEvict(names: readonly string[], isForced: boolean): Reason 
 }
 
 /**
- * Counts the writes that this node has, and that lie beyond the cut. Without `member`, the targets' own writes get no
- * warning, because the user knows of them already. Writes are *final* if a snapshot has replaced them, and only a dry
- * run counts those. A real removal tries to undo that snapshot, and reports the result itself.
+ * Counts this node's copies of the writes beyond the cut. `member` names the targets. It is undefined if the user has
+ * seen a preview, or repeats a removal, and so needs no warning of those. Writes are *final* if a snapshot has replaced
+ * them, and only a dry run counts those. A real removal tries to undo that snapshot, and reports the result itself.
  */
 export function cutWriteWarnings(
   root: Store,

@@ -2,11 +2,13 @@
  * Updates the stores that an earlier release has made, so that they follow the same rules as new ones (weaver.md §9).
  * It runs by itself on each admin's node after a software update. Service.
  *
- * The node raises each store's *level* and *schema*, which are its versions of the protocol and of its type. In a
- * *root*, the store that holds the members, it also withdraws old invites, and completes the admissions that writers
- * have begun. A raise pauses outdated software, so the schema of an app's own type waits until all members have
- * reported a later one (`dueSchema`). Nothing records the progress: each step follows from the store's state. So a
- * crash loses nothing, and admins can migrate while apart.
+ * The node raises each store's *level* and *schema*, which are its versions of the protocol and of its type. A raise
+ * pauses outdated software, so an app's own type rises only to a schema that all members support (`dueSchema`).
+ *
+ * In a *root*, the store that holds the members, the node also withdraws old invites, because anybody who has seen one
+ * could take its user's place. And it promotes invited writers whom a non-admin could let in only as readers.
+ *
+ * Each step follows from the store's state, so a crash loses nothing, and admins can migrate while apart.
  *
  * The data directory may be an old copy, which lacks some of this node's own writes. A new write would conflict with
  * those. So a store that others hold waits for a sync, or until this node writes to it anyway. It is then *released*.
