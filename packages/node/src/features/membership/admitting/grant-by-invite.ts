@@ -185,12 +185,12 @@ async function admitAsAdmin(attempt: JoinAttempt, invite: InviteState, name: str
 /**
  * Whether a former member comes back as a person of its own. `returningKeys` are the keys that would come back with it.
  *
- * Anybody can copy a `phraseTag`. So an invite brings back only a person who has no key with a role left. If recovery
- * keys would return, the request must show the tag of each. A phrase that is not shown may have leaked, and brought in
- * a thief's devices.
+ * A request *shows* a phrase by its `phraseTag`. That is no proof, because anybody can copy a tag. So an invite brings
+ * back only a person who has no key with a role left. The request must also show each phrase that would return: one
+ * that the user does not have may have leaked, and brought in a thief's devices.
  *
- * Throws if the request shows one of the person's phrases, but fails those checks. An admin must then decide, as for a
- * user who had two phrases after a move to another account.
+ * A peer that fails these checks becomes a new person, unless it shows one of the person's phrases. Then this throws,
+ * and an admin must decide, as for a user who had two phrases after a move to another account.
  */
 function returnsAsNewPerson(attempt: JoinAttempt, returningKeys: readonly PubKey[]): boolean {
   const { store, peer, request } = attempt;
@@ -205,9 +205,10 @@ function returnsAsNewPerson(attempt: JoinAttempt, returningKeys: readonly PubKey
   const isShown = ({ tag }: Recovery): boolean => equalBytes(tag, request.phraseTag ?? NOTHING);
   const isOutWithWholePerson = !isOutIndividually(system, peer) && presentKeys(system, peer).length === 0;
 
-  const needsAdmin = !isOutWithWholePerson || !returning.every(isShown);
-  if (needsAdmin && phrases.some(isShown)) throw askForReadmission(attempt, peer);
-  return !isOutWithWholePerson || (phrases.length > 0 && !returning.some(isShown));
+  const passesChecks = isOutWithWholePerson && returning.every(isShown);
+  if (!passesChecks && phrases.some(isShown)) throw askForReadmission(attempt, peer);
+  const wouldLoseAllPhrases = phrases.length > 0 && returning.length === 0;
+  return !passesChecks || wouldLoseAllPhrases;
 }
 
 /**

@@ -22,7 +22,7 @@ interface Arrival {
   readonly clock: Clock;
   /** Set if the join was a recovery. */
   readonly phrase: string | undefined;
-  /** The token was an invite, and not a link. */
+  /** The token was an invite, and not a *link*, which only names the store and its peers, and grants nothing. */
   readonly isInvited: boolean;
 }
 

@@ -124,8 +124,8 @@ export class StoreFactory {
     // claim the same place in this node's sequence. So the store is adopted like a child that a peer has made.
     const entry = await adoption.adopt(parent, genesis);
 
-    // A derived genesis keeps the first schema of its type, so that a newer one does not change the id. So its creator
-    // *raises* the store to the present versions afterwards, unless writes are blocked.
+    // A derived genesis names the first *schema*, or version, of its type, so that a newer one does not change the id.
+    // So its creator *raises* the store to the present versions afterwards, unless writes are blocked.
     const { store } = entry;
     if (isCreating && store !== undefined && !store.gate.check("system-write"))
       await Promise.all([raiseToNewest(store), raiseVersion(store, parent)]);

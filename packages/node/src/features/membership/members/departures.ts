@@ -4,8 +4,9 @@
  * lists the members. `Leaver` carries out a departure that the user asks for. Service.
  *
  * A removal is hard to know, because members do not send a removed node its revocation. They only *refuse* its
- * sessions, without proof. So the node doubts a refusal that is *disputed*: a peer that is trusted as much still syncs
- * with it. `RemovalClaims` weighs that.
+ * sessions, without proof. So the node doubts a refusal that is *disputed*: a peer that is trusted as much as the
+ * refuser still syncs with it. `RemovalClaims` trusts admins and keepers most, and the user's own devices least. It
+ * *saves* a refusal that it believes, so that this lasts while the refuser is unreachable, and over a restart.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, durationText, LatticeError, reason, type PubKey, type Reason } from "@lattice/model";
@@ -21,7 +22,6 @@ import { RemovalClaims } from "./removal-claims.ts";
 interface DepartureState {
   readonly kind: "leaving" | "left" | "removed";
   readonly text: string;
-  /** One peer says that this node was removed, but another still syncs with it; see `RemovalClaims`. */
   readonly isDisputed?: boolean;
 }
 
@@ -177,16 +177,16 @@ export class Departures implements NodeFeature {
   }
 
   /**
-   * Whether this node has an undisputed refusal from outside its own person. Its phrase may then have been removed too.
-   * A refusal by its own devices does not show that, because a thief may hold one.
+   * Whether a keeper or another person refuses this node, undisputed. The user's phrase may then have been removed too,
+   * so this copy may accept it wrongly. A refusal by the user's own devices does not count: a thief may hold one.
    */
   isShutOutByOthers(root: Store): boolean {
     return this.#claims.isShutOutByOthers(root);
   }
 
   /**
-   * Whether this node may remove `target` although it is refused. An owner may remove the refuser, which could be
-   * lying.
+   * Whether this node may remove `target` although it is refused. An owner may remove the refuser. Otherwise one
+   * liar could lock all owners out.
    */
   mayContest(root: Store, target: PubKey): boolean {
     return this.#claims.mayContest(root, target);

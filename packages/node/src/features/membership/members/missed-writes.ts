@@ -57,8 +57,8 @@ export function recentlyMissed(store: Store, members: SystemState, nowMs: number
   return cached.missed.filter(({ arrivedMs }) => nowMs - arrivedMs < CUT_WARNING_MS);
 }
 
-/** Finds the cut writes that are dated before `untilMs`, which by default is the time of their revocation. */
-export function missedWrites(store: Store, members: SystemState, untilMs?: number): MissedWrites[] {
+/** Finds the cut writes that are dated before their revocation's time, or before another time that an admin chooses. */
+export function missedWrites(store: Store, members: SystemState, chosenMs?: number): MissedWrites[] {
   // A *term* is a grant of a role. A grant that is only lowered to writer is included, because a store type may require
   // an admin's role for some writes.
   const ended = endedTerms(members, { withLowered: true });
@@ -69,7 +69,7 @@ export function missedWrites(store: Store, members: SystemState, untilMs?: numbe
     // If several stages need a cut for one revocation, the last one wins. The stages of a grant come in the order of
     // their limits, so the last cut keeps the most.
     const cutByRevocation = new Map<string, Cut>();
-    for (const stage of terms.flatMap((term) => stagesOf(term, untilMs)))
+    for (const stage of terms.flatMap((term) => stagesOf(term, chosenMs)))
       for (const cut of cutsFor(store, stage, arrivalById))
         cutByRevocation.set(bytesKey(cut.revocation), cut);
     if (arrivalById.size === 0) return [];
@@ -87,10 +87,10 @@ export function missedWrites(store: Store, members: SystemState, untilMs?: numbe
 /**
  * Returns one stage for each role that revocations have left of a grant, the highest first. Say an admin is lowered to
  * writer on Monday, and removed on Tuesday. The first stage has both revocations, and ends on Monday. The second has
- * only the removal, and ends on Tuesday. `untilMs` can shorten any stage, but extend only the last, because the writes
+ * only the removal, and ends on Tuesday. `chosenMs` can shorten any stage, but extend only the last, because the writes
  * after Monday must not count as those of an admin.
  */
-function stagesOf(ended: EndedTerm, untilMs: number | undefined): Stage[] {
+function stagesOf(ended: EndedTerm, chosenMs: number | undefined): Stage[] {
   // For writes, a removal is the same as a reader's role.
   const rolesLeft = new Set(ended.revocations.map(({ role }) => Math.max(role, Role.READER)));
   return [...rolesLeft]
@@ -99,7 +99,7 @@ function stagesOf(ended: EndedTerm, untilMs: number | undefined): Stage[] {
       const revocations = ended.revocations.filter(({ role }) => role <= left);
       const timeMs = Math.min(...revocations.map((each) => each.untilMs));
       const isLast = at === rolesLeft.size - 1;
-      const limitMs = Math.min(untilMs ?? timeMs, isLast ? Infinity : timeMs);
+      const limitMs = Math.min(chosenMs ?? timeMs, isLast ? Infinity : timeMs);
       return { ...ended, revocations, limitMs };
     });
 }

@@ -1,10 +1,10 @@
 /**
  * One move of data from a team's root store into its *data child*, the store that users see (data-child.md). Driver of
- * data-move-rules.ts. A *note* in the child then says which writes have moved.
+ * data-move-rules.ts. Only older software writes data to the root. A *note* in the child says which writes have moved.
  *
  * A write of the root is `due` if no move has copied it, and `doubled` if several have. It is `cut` if the removal of
  * its author has taken away its effect, so that its copy must be taken back. Keys and tables *merge* the root's values
- * into the child, and can repair the last two cases. Other types repeat each due write as it is.
+ * into the child, and can correct the last two cases. Other types repeat each due write as it is.
  *
  * It first prepares the files. Then it reads both stores and writes the copies and their note, all in one step, so that
  * nothing changes in between and one flush has them all.
@@ -36,7 +36,7 @@ interface MoveOptions {
   readonly signal: AbortSignal;
 }
 
-/** A write of the root that a move must copy or repair. */
+/** A write of the root that is `due`, `doubled` or `cut`. */
 interface Step extends MovedOp<object> {
   readonly write: RootWrite;
   /**
@@ -73,7 +73,8 @@ export async function moveData(team: TeamStores, options: MoveOptions): Promise<
     lacksFile: lacksFile(step),
     neededSchema: step.schema ?? child.type.schemaOf?.(step.payload) ?? child.type.schema,
   }));
-  // A write also waits until the child has its schema. The outcome then makes the caller try again.
+  // A write also waits until the child has its schema, and the outcome then makes the caller try again. An admin that
+  // has always been alone (`isSoleAdmin`) need not wait, because its write raises the schema.
   const { ready, outcome } = readyWrites(writes, {
     schema: child.system.schemaNow(),
     isSoleAdmin: child.roster.isSoleAdmin,
@@ -92,7 +93,6 @@ function isUsable({ root, child }: TeamStores): boolean {
   return block === undefined && stateOf(child).isComplete;
 }
 
-/** The writes of the root that this node has to look at, in the order of their ids. */
 function writesToMove(team: TeamStores, notes: MoveNotes): Step[] {
   const { root } = team;
   const merges = root.type.loadMove !== undefined;
@@ -170,7 +170,10 @@ interface Writing {
   readonly rewrite: Rewrite;
 }
 
-/** Writes the repairs, the copies and their note. All are in the log before the first `await`. */
+/**
+ * Writes the repairs, the copies and their note. All are in the log before the first `await`. A *repair* writes a
+ * user's value again, to end its conflict with an outdated copy.
+ */
 async function writeMove(
   { root, child }: TeamStores,
   { notes, steps, planMove, rewrite }: Writing,
@@ -184,7 +187,7 @@ async function writeMove(
     author: child.author,
     root: stateOf(root).tables,
     child: stateOf(child).tables,
-    // A cut write that was never moved matters only if it may have hidden a value from an earlier move.
+    // A cut write matters only if a move came after it. That move may have copied it, or missed a value that it hid.
     ops: steps.filter(({ kind, write }) => kind !== "cut" || notes.hasMoveAfter(write.id)),
     isDue: (id) => due.has(bytesKey(id)),
     movesOf: (id) => notes.movesOf(id),

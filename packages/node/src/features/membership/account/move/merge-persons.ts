@@ -36,7 +36,8 @@ export function mayMerge(root: Store, { source, target }: Merge): boolean {
     // A "device-write" is about this node's own person, so even a reader may make it.
     mayWrite: isMigrated(root) && gate.check("device-write") === undefined,
     mayRevokeDevice: isOwnPerson(root, source.key) && roster.mayRevoke(source.key, author),
-    // An earlier revocation of this device would end its new role too, unless an admin lifts it.
+    // An earlier revocation of this device would end its new role too, unless an admin lifts it. Either person will do,
+    // because an admin source first gives its role to the target.
     hasRevocations: system.revocationsOf(author) !== undefined,
     isEitherAdmin: roster.can(target.key, "admin") || roster.can(source.key, "admin"),
   });
@@ -55,7 +56,7 @@ export async function mergePersons(root: Store, merge: Merge, ports: AccountPort
   // Only an admin can give roles. So only an admin source can make sure that the user keeps the higher of the two.
   const isSourceAdmin = mayAdminister(sourceRole);
   if (isSourceAdmin) await raiseTarget(root, merge, sourceRole);
-  const { hasOtherDevices } = await changePerson(root, { ...merge, isSourceAdmin }, ports);
+  const { hasOtherDevices } = await moveDeviceToTarget(root, { ...merge, isSourceAdmin }, ports);
   if (targetName !== undefined) await restoreName(root, target, targetName);
 
   if (hasOtherDevices) return [twoMembers(root, source.key)];
@@ -67,8 +68,7 @@ function raiseTarget(root: Store, { source, target }: Merge, role: Role): Promis
   return grantRole(root, lowerKeys, { actor: source, role });
 }
 
-/** Takes this device out of the source, and into the target. Says whether the source still has devices. */
-async function changePerson(
+async function moveDeviceToTarget(
   root: Store,
   { source, target, isSourceAdmin }: Merge & { readonly isSourceAdmin: boolean },
   ports: AccountPorts,
@@ -87,8 +87,8 @@ async function changePerson(
     const phraseKeys = hasOtherDevices ? [] : otherKeys.filter((key) => roster.mayRevoke(source.key, key));
     return revokeKeys(root, { actor: source, targets: [thisDevice, ...phraseKeys] }, ports);
   };
-  // An admin revokes first, because its revocation would end the new role too. All writes start without an `await`
-  // between them, so that no peer sees this device without a role.
+  // An admin's revocation holds in both persons, so it comes first, and the admission lifts it. Any other holds only in
+  // the source, and comes second. No `await` is between the writes, so that no peer sees this device without a role.
   await Promise.all(mergeWrites({ isAdmin: isSourceAdmin, hasOtherDevices }).map(write));
   return { hasOtherDevices };
 }
@@ -119,7 +119,7 @@ function revokeKeys(
     actor: actor.key,
     targets,
     role: NO_ROLE,
-    // This matters only for ending invites, a part of the plan that is not written here.
+    // This matters only for the plan's ops that close invites, which are not written here.
     isSynced: true,
     // The rest of the person stays in the team.
     isOfDevice: true,
@@ -136,7 +136,7 @@ function revokeKeys(
   return actor.write(targets.map((member) => revocationStep(root, plan, fieldsOf(member))));
 }
 
-/** The warning for a user who is now one person. Like any revocation, the merge ends the team's invites for groups. */
+/** The warning for a user who is now one person. Invites for groups end with any removal, and need no op for that. */
 function oneMember(facts: { team: string; sourceName: string; hasLowerRole: boolean }): Reason {
   const { team, sourceName, hasLowerRole } = facts;
   const lowered = hasLowerRole ? ", and you have the lower of the two roles" : "";

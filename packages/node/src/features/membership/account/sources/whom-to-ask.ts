@@ -15,7 +15,10 @@ import { sourcesForMove, sourcesForTeam, type Holders, type Source, type Sources
 
 const ITS_STATUS = advice("show-its-node", "its status");
 
-/** The peers in a link to a team, and then the keepers and devices of the account. */
+/**
+ * The peers in a link to a team, and then the keepers and devices of the account. The link's addresses may be old, so
+ * each peer also gets those at which this node has reached it (`proven`), and those that it would dial (`known`).
+ */
 export function sourcesOfTeam(own: OwnAccount, { members }: StoreLink): Sources {
   const { book } = own.ports.reach;
   const linked = members.map((member) => ({

@@ -3,7 +3,8 @@
  * (people.md §5). Such a new grant of a role is a *regrant*. Core.
  *
  * Say Ben's phone admits Cara on Tuesday, and Ann removes the phone as of Monday. That *cuts* Cara's admission, so her
- * role and her writes are gone. If Ann chooses to keep her, a *regrant* brings both back.
+ * role and her writes are gone. If Ann chooses to keep her, a regrant brings both back: a grant that is not a
+ * readmission also covers the key's earlier writes, although at most as those of a writer.
  *
  * **A regrant lifts no revocation.** An ordinary grant *lifts* the key's revocations so far: they do not apply to it. A
  * regrant that did so would undo removals and lower roles that the user has not asked about. It would also count as a
@@ -46,8 +47,7 @@ export function regrantsOf(plan: RevocationPlan): Regrant[] {
       const regrant = { key, role, replaces: grantsOf(system, key).at(-1)!.id as IntentionId };
       return [regrant, ...repeatedReadmission(plan, regrant)];
     });
-  // These keys only need their past writes back. A write that is dated before its author's grant counts at most as that
-  // of a writer, so a higher role would not help.
+  // These keys only need their earlier writes back, so a higher role than a writer's would not help.
   const pastWriters = [...keptFormerDevices(plan).map((key) => ({ key })), ...keptMergedKeys(plan)];
   return [...ofPresentKeys, ...pastWriters.map((each) => ({ ...each, role: Role.WRITER }))];
 }
@@ -64,8 +64,8 @@ function isKept({ root, request }: RevocationPlan, { key, isCut, isDirect }: Dep
 
 /**
  * Say Cara was removed long ago, and the cut grant was her readmission. Her old removal then ends the regrant too. So
- * on request, a further grant lifts exactly the revocations that the readmission had lifted. None is needed if all
- * revocations of the key are cut.
+ * if Ann keeps her, a further grant lifts exactly the revocations that the readmission had lifted. None is needed if
+ * all of Cara's revocations are cut too, because nothing then ends the regrant.
  */
 function repeatedReadmission(plan: RevocationPlan, regrant: Regrant): Regrant[] {
   const { system } = plan.root;
