@@ -6,7 +6,7 @@
  * members ignores. The node reads the notes after every change, so each is decrypted only once, and the result is
  * cached.
  *
- * A note is *cut* if its author was removed as of a time before the note, as after a theft.
+ * A note is *cut* if its author was removed as of an earlier time, as after a theft. It is then kept, but distrusted.
  */
 import type { Store } from "@lattice/kernel";
 import { cipherOf, keySourceOf, type KeySource, type Origin } from "@lattice/kernel/internal";
@@ -48,8 +48,8 @@ export class AccountNotes {
     const unknownOps = [...this.#root.system.ops()].filter(({ op }) => op.op.oneofKind === undefined);
     const written = unknownOps.flatMap((at) => {
       const decrypted = this.#decryptOnce(at);
-      // `at.author` is a view of a stored row, so the cached result gets a copy.
       if (decrypted === undefined) return [];
+      // `at.author` is a view of a stored row, so the cached result gets a copy.
       return { ...decrypted, author: at.author.slice() as PubKey, isCut: !this.#isTrusted(at) };
     });
     const notes = foldNotes(this.#root, written);

@@ -107,6 +107,7 @@ function encodeToken(
     genesisHash,
     inviter: author,
     ...contacts,
+    // Invites of earlier releases may lack these two: any member lets the newcomer in, and the secret is a signing key.
     membersAdmit: true,
     isKey: true,
     uses,

@@ -49,10 +49,10 @@ export async function followLink(
   // A member leaves `stillAsked` when this node gives it up. It stays in `refusing` from its first refusal on.
   const stillAsked = new Set(members);
   const refusing = new Set<Named>();
+  const haveAllAnswered = (): boolean => [...stillAsked].every((each) => refusing.has(each));
   // A new device keeps asking a member that has refused it, for as long as another one has not answered. A dial to a
   // dead member takes long, and the admission may arrive meanwhile.
-  const isRefusalFinal = (): boolean =>
-    isNewToStore !== true || [...stillAsked].every((each) => refusing.has(each));
+  const isRefusalFinal = (): boolean => isNewToStore !== true || haveAllAnswered();
 
   const ask = async (member: Named, over: AbortSignal): Promise<Named> => {
     // If the member cannot be dialled directly, any other one in the link may relay the connection.

@@ -100,7 +100,7 @@ type JoinState =
   | { kind: "accepted"; acceptance: Acceptance }
   | { kind: "syncing"; copy: Copy; contact: PubKey; takeKeys: TakeKeys }
   | { kind: "synced"; copy: Copy; contact: PubKey; takeKeys: TakeKeys }
-  /** This node has lost writes of its own, or has damaged stores. It must not write until those writes are back. */
+  /** This node has lost writes of its own, or has damaged stores. A write now would fork its log. */
   | { kind: "returning"; copy: Copy; contact: PubKey }
   /** The node has the store, but not yet the name and the phrase of its person. */
   | { kind: "arriving"; copy: Copy; warnings: Reason[] }
@@ -133,8 +133,8 @@ async function* joinStore(choices: JoinChoices, options: JoinOptions): AsyncIter
   try {
     yield* runJoin(join);
   } catch (error) {
-    // If an admin has let this node's person back in, the store takes a new device of theirs only with the phrase. So
-    // the join runs again, as a recovery.
+    // If an admin has let this node's person back in, the store takes a new device of theirs only with the phrase. An
+    // invite would make them a second person. So the join runs again, as a recovery.
     const phrase = choices.ownPhrase;
     if (phrase === undefined || codeIn(reasonOf(error))?.code !== "phrase-needed") throw error;
     yield* runJoin({ ...join, method: methodOf(token, { ...choices, phrase }) });
@@ -165,7 +165,7 @@ async function* advance(
   if (state.kind === "alone") return await enrolInCopy(state, join);
   if (state.kind === "accepted") return await createCopy(state, join);
   if (state.kind === "syncing") return yield* firstSync(state, join);
-  if (state.kind === "synced") return await unlock(state, join);
+  if (state.kind === "synced") return await checkAndTakeKeys(state, join);
   if (state.kind === "returning") return await fetchLostWrites(state, join);
   return await arrive(state, join);
 }
@@ -183,11 +183,11 @@ async function ask(join: Join): Promise<In<"accepted" | "alone">> {
   try {
     return { kind: "accepted", acceptance: await seekAcceptance({ ...join, hasBackup }) };
   } catch (error) {
-    // Only a phrase can admit this node in its own copy. A `recovery-by-invite` does not try that: it runs only after a
-    // member has answered that this node is new to the store.
+    // Only a phrase can admit this node in its own copy. A join that repeats an invite as a recovery does not try that,
+    // because a member has just answered it.
     if (method.kind !== "recovery") throw error;
     const entry = catalog.byGenesis(method.token.genesisHash);
-    // The second code says that the link names nobody but this node.
+    // `failed-precondition` says that the link names nobody but this node.
     const isUnanswered = ["unavailable", "failed-precondition"].includes(LatticeError.from(error).code);
     // The data in a backup stays its owner's after a removal. Members refuse the next sync, and this node then knows
     // that it is out.
@@ -216,9 +216,9 @@ async function createCopy({ acceptance }: In<"accepted">, join: Join): Promise<I
   const { token } = join.method;
   assert(equalBytes(sha256(genesis.body), token.genesisHash), "an acceptance has a verified genesis");
 
-  // These two matter only if this node has the store already. The first opens a damaged copy with what is left of its
-  // log. The second tries the token's keepers if the known ones are silent, because a dead keeper names no successor.
+  // This node may have a damaged copy, which then opens with what is left of its log.
   await join.rebuilds.restore(token.genesisHash, genesis, contact);
+  // A dead keeper names no successor. So if the keepers of an existing copy are silent, this tries those of the token.
   await join.encryption.keepers.follow(token);
 
   const copy = await openCopy(acceptance, join);
@@ -258,8 +258,7 @@ async function* firstSync(state: In<"syncing">, join: Join): AsyncGenerator<Join
   throw new LatticeError("unavailable", unfinished(text));
 }
 
-/** Checks that the sync has brought all that it should, and takes the keys. */
-async function unlock({ copy, contact, takeKeys }: In<"synced">, join: Join): Promise<JoinState> {
+async function checkAndTakeKeys({ copy, contact, takeKeys }: In<"synced">, join: Join): Promise<JoinState> {
   const { store, row } = copy;
   if (takeKeys) assertNotHeldBack(store, join);
   assertRecoveryIsWhole(store, contact, join);
@@ -302,12 +301,13 @@ async function arrive({ copy, warnings }: In<"arriving">, join: Join): Promise<I
   const caveats = await reconcilePerson(store, { people, clock, phrase: recovery?.phrase, isInvited });
 
   let removedDevices: Reason[] = [];
+  // A person can have only so many devices, and a recovery adds one. Near the limit, `makeRoom` removes unused ones.
   if (recovery?.makesRoom === true)
     removedDevices = await join.retirements.makeRoom([store], { phrase: recovery.phrase, signal });
-  // `makeRoom` has removed unused devices, because a person can have only so many. `tell` waits briefly until the
-  // keepers have those removals.
+  // This waits briefly until the keepers have those removals.
   if (removedDevices.length > 0) await join.encryption.keepers.tell(store);
 
+  // If this node was a member before it got the invite, its user may wrongly expect to be somebody new.
   const unusedInvite = whyInviteAdmitsNobody(store, tokenText) ?? [];
   return { kind: "done", copy, warnings: warnings.concat(caveats, removedDevices, unusedInvite) };
 }
@@ -350,7 +350,6 @@ function assertRecoveryIsWhole(root: Store, contact: PubKey, { method, self }: J
   throw new LatticeError("unavailable", reason`cannot recover through ${shortForm(contact)}: ${LACKS_HEADS}`);
 }
 
-/** Regularly reports the progress until `work` is done. */
 async function* withProgress<T>(work: Promise<T>, copy: Copy, join: Join): AsyncGenerator<JoinStep, T> {
   let isDone = false;
   // The error is thrown below, where `work` is awaited.

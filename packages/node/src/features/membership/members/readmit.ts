@@ -5,7 +5,7 @@
  * a new grant of a role. But a key can also be out although nobody has removed it, because its admission is *cut*: the
  * key that admitted it was revoked, and that revocation has not kept the op. There are two such cases:
  *
- * - Ben joins with an invite (a *ticket*), and Ann revokes, or *closes*, that invite before she has heard of him. A
+ * - Ben joins with a *ticket*, an invite of today's kind. Ann revokes, or *closes*, it before she has heard of him. A
  *   further closing that lists his use brings him back with all his writes.
  * - Ben's laptop adds a phone, and is then removed as of an earlier time. The phone returns as Ben's, or becomes a
  *   person of its own if a stranger could be behind it.
@@ -140,17 +140,18 @@ function cutDeviceOf(system: SystemState, key: PubKey): CutDevice | undefined {
   const { author, consent } = claim;
   const person = consent.person as PubKey;
   const isByInvite = isInvite(system, author);
+  const isByTicket = system.isTicket(author);
 
-  // An invite of an early release (people.md §6) is the first key of its user's person. So this key has joined as a new
-  // person, and is not an added device.
-  if (isByInvite && equalBytes(author, person)) return undefined;
-  // The user of a ticket is not an added device either if it is its own person. Otherwise it may be a stranger who has
-  // seen the token, so its consent is not used.
-  if (system.isTicket(author)) return equalBytes(person, key) ? undefined : { consent: undefined };
+  // A person is named by its first key. That is the newcomer's own after a ticket, and the invite's after an invite of
+  // an early release (people.md §6). A key that has founded a person is not an added device.
+  const hasFoundedPerson =
+    (isByInvite && equalBytes(person, author)) || (isByTicket && equalBytes(person, key));
+  if (hasFoundedPerson) return undefined;
+  // This ticket was for a device, but a stranger who has seen the token may have used it.
+  if (isByTicket) return { consent: undefined };
 
-  // Here the author is a device, a recovery key, or such an early invite for a device. If such an invite still has a
-  // grant, only its closing can have cut this use. Anybody who has seen the token could have used a closed invite, or
-  // one that another device has used too.
+  // Here the author is a device, a recovery key, or an early invite for a device. Anybody who has seen the token could
+  // have used that invite if it is closed, or used twice. If its own grant counts, only a closing has cut this use.
   const mayBeStranger = isByInvite && (hasGrant(system, author) || admissionCountOf(system, author) > 1);
   const belongsToPerson = hasGrant(system, person) && isKeyOf(system, author, person) && !mayBeStranger;
   return { consent: belongsToPerson ? consent : undefined };

@@ -123,7 +123,7 @@ async function deleteCopies(own: OwnAccount, request: LeaveRequest): Promise<Rea
     if (request.force !== true) throw notSynced(own, root);
     warnings.push(teams.includes(root) ? personStays(root) : ACCOUNT_STAYS);
   }
-  // The syncs above may have shown that a team has removed this device before it got the device's last writes.
+  // Writes are *stranded* if a team has removed this device before it got them. The syncs above may have shown that.
   await assertNoStrandedData(own, request);
 
   for (const root of ended) await removeCopy(own, root);

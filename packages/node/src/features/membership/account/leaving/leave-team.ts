@@ -56,11 +56,11 @@ export async function leaveTeam(parts: AccountParts, team: Hash, request: LeaveR
   }
 
   const root = own.storeOf(team);
-  // A device that is older than the removing key stays in the team, and still needs it on the account's list. Only a
-  // warning shows that a key has stayed, because the copy may be outdated if this device was out already.
+  // A key can remove only younger keys. So an older device may stay in the team, and then needs it on the account's
+  // list. The copy alone does not prove that, because it may be outdated if this device was out already.
   const hasKeysLeft = keyWarnings.length > 0;
   const staysOnOtherDevice = hasKeysLeft && otherDevices(own).some((key) => root?.system.isMember(key));
-  // The mark "left" is local. It makes this device try to fetch the team while it is listed, in case of a readmission.
+  // An *absence* is a local mark. "left" makes this device fetch a listed team again if the person is readmitted.
   if (staysOnOtherDevice) await setAbsence(own.ports.inventory, team, "left");
   else await noteTeamGone(own, team);
 
@@ -92,8 +92,8 @@ async function circlesLeftBehind(
 }
 
 /**
- * Syncs with the keepers (`tell`). They may know that the team has removed this device, or contradict a member who
- * claims so. A device that is "out" has no copy, or nothing left to remove, and so need not ask.
+ * Syncs with the keepers (`tell`), who may know of this device's removal, or contradict a member who claims it. So a
+ * removed device asks too, if its person may still be in. "out" means that there is no copy, or nothing left to remove.
  */
 export async function askKeepers(own: OwnAccount, team: Hash): Promise<void> {
   if (placeInCopy(teamFacts(own, team)) !== "out") await own.encryption.keepers.tell(own.storeOf(team)!);
@@ -123,12 +123,12 @@ export async function enterToLeave(
 export async function noteTeamGone(own: OwnAccount, genesisHash: Hash): Promise<void> {
   const { inventory } = own.ports;
   await setEntering(inventory, genesisHash, false);
-  // This ends a request to come back, which can also exist for a team that is not on the list.
+  // An absence may be a request to come back, even to a team that is not listed. So it is cleared before that check.
   await setAbsence(inventory, genesisHash, undefined);
   if (!own.hasTeam({ genesisHash })) return;
   // A `parting` is the account's note that a team is gone.
   await own.write({ oneofKind: "parting", parting: genesisHash });
-  // The mark "left" makes this device fetch the team again if another device puts it back on the list.
+  // This new absence does nothing until another device puts the team back on the list. This device then fetches it.
   await setAbsence(inventory, genesisHash, "left");
   await own.encryption.keepers.tell(own.rootOrThrow());
 }

@@ -78,8 +78,8 @@ async function moveToNewPhrase(tasks: AccountTasks, move: Mover, request: Renewa
   if (plan === "only-end") return [];
   if (plan === "refuse")
     throw wrongPhrase("this is neither your present recovery phrase nor an earlier one: correct it");
-  // A move does not leave an empty account, so the old phrase would stay. Such an account is deleted from this device,
-  // so that `ensureAccount` creates a new one.
+  // An *unused* account holds nothing. A move would not switch away from it, and so would keep the old phrase. It is
+  // deleted from this device instead, so that `ensureAccount` creates a new one.
   if (plan === "replace") await own.inTurn(() => discardAccount(own));
   // A phrase that is still on this device may be that of an earlier attempt, which this call then finishes.
   const phrase = plan === "move-to-unsaved-phrase" ? own.phrase.unsaved : await own.ports.people.newPhrase();

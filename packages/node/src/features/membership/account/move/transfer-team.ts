@@ -6,7 +6,7 @@
  * *target* is that of the new account. The device then changes over to the target if it can, which is a *merge*.
  */
 import type { Store } from "@lattice/kernel";
-import type { PubKey, Reason } from "@lattice/model";
+import type { Reason } from "@lattice/model";
 import { isOwnPerson } from "../../members/role-steps.ts";
 import { findActor, type Actor } from "../../people/actor.ts";
 import { recoveryKeysFor } from "../../people/add-phrase.ts";
@@ -56,9 +56,8 @@ export async function transferTeam(own: OwnAccount, root: Store, request: MoveOr
 
 async function situationIn(own: OwnAccount, root: Store, newPhrase: string | undefined): Promise<Situation> {
   const { people, clock } = own.ports;
-  // Without the words, this node has only the phrase's public key. It looks that up in its own person alone.
-  if (newPhrase === undefined)
-    return { phraseHolder: holderOf(root, recoveryKeysFor(root, people.phraseKey!)) };
+  // Without the words, this node cannot sign for the target, so there is no merge.
+  if (newPhrase === undefined) return { phraseHolder: holderByPublicKey(root, people.phraseKey!) };
 
   // A phrase acts in a team through a key of its own, which only the words open.
   const target = findActor(root, newPhrase, clock);
@@ -71,14 +70,16 @@ async function situationIn(own: OwnAccount, root: Store, newPhrase: string | und
 }
 
 /**
- * The source signs with its oldest phrase, which the new account keeps encrypted for the new one. If the account has
- * none, this finds the target's key again, and `mayMerge` refuses.
+ * The source must revoke this device, and only an older key can. So it signs with its oldest phrase, whose words the
+ * new account keeps encrypted for the new phrase. Without them, this finds the target's key, and `mayMerge` refuses.
  */
 function sourceActor(own: OwnAccount, root: Store, newPhrase: string): Actor | undefined {
   return findActor(root, seniorPhrase(own.notes, root, newPhrase), own.ports.clock);
 }
 
-function holderOf(root: Store, keys: readonly PubKey[]): TeamFacts["phraseHolder"] {
+/** Searches only keys that the source has had. So it finds the target only if such a key belongs to both persons. */
+function holderByPublicKey(root: Store, phraseKey: Uint8Array): TeamFacts["phraseHolder"] {
+  const keys = recoveryKeysFor(root, phraseKey);
   if (keys.length === 0) return "nobody";
   return keys.some((key) => isOwnPerson(root, key)) ? "source" : "target";
 }

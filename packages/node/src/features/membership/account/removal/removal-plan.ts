@@ -27,8 +27,8 @@ export interface RemovalRequest extends Pick<RoleRequest, "keepsAdmitted" | "evi
   /** A phrase that was lost and is found again. It signs in the teams in which no other key may remove the device. */
   readonly earlierPhrase?: string | undefined;
   /**
-   * Goes ahead without the account's phrase, even if the device has added a phrase that the account does not know. That
-   * phrase goes with the device, and may be the user's own. `force` does not allow that.
+   * A phrase that the device has added, and that the account does not know, goes with it, and may be the user's only
+   * one. So such a removal needs `phrase`, which shows that they have another, or this option. `force` is not enough.
    */
   readonly withoutPhrase?: boolean | undefined;
   /** Goes ahead even if writes or files may exist only on the removed device, or if other people lose their role. */

@@ -63,7 +63,7 @@ export class NewTeams {
     this.#rollback = new AccountRollback(tasks);
   }
 
-  /** Creates an encrypted team for all devices of the account. If the keeper refuses, there is no team, and no new account. */
+  /** Creates an encrypted team for the account. If the keeper refuses, neither the team nor a new account stays. */
   async create(team: NewAccountTeam): Promise<Entry> {
     const own = this.#own;
     const { name, keeper, phrase, fill } = team;
@@ -166,9 +166,9 @@ export class NewTeams {
   }
 
   /**
-   * Giving a new account to a keeper takes many round trips, and serves nobody until the user has saved the phrase. A
-   * command must still wait for that, because its process may end next. A web page keeps running, so it shows the team
-   * first, and `Account.confirmPhrase` waits for the keeper instead.
+   * To *settle* is to list the team, and send it and the account to their keepers. For a new account that takes many
+   * round trips, and serves nobody until the user has saved the phrase. A command must still wait, because its process
+   * may end next. A web page keeps running, so it shows the team first, and `Account.confirmPhrase` waits instead.
    */
   async #settleAfterJoin(team: Store | undefined): Promise<void> {
     const { ports, phrase } = this.#own;

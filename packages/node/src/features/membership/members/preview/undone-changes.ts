@@ -63,8 +63,8 @@ export function undoneChangeWarnings(root: Store, plan: RevocationPlan): Reason[
 }
 
 /**
- * Whether a device stays out although its removal is undone. That happens if `author` has removed a device of its own
- * person, and the device's admission to that person is cut too.
+ * Whether a device of `author`'s own person stays out although its removal is undone. Say Ben's laptop has added a
+ * phone on Tuesday, and removed it again. A cut as of Monday undoes both, so the phone does not return.
  */
 function staysOut(
   system: SystemState,

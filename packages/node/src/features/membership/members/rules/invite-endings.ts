@@ -63,9 +63,9 @@ function keysKnownToTargets({ root: { system }, request }: RevocationPlan): Set<
 }
 
 /**
- * Without a sync, closing somebody else's invite for a group would evict its newest users. So such an invite is only
- * withdrawn for now. But a removal that is forced, or dated back with `sinceMs`, suggests a theft, and closing at once
- * is then the lesser harm.
+ * Unless this node has just synced, closing somebody else's invite for a group may evict its newest users. So it is
+ * only withdrawn for now. But a removal that is forced, or dated back with `sinceMs`, suggests a theft, and closing at
+ * once is then the lesser harm.
  */
 function mayWaitForSync(plan: RevocationPlan, invite: PubKey): boolean {
   const { system, author } = plan.root;
