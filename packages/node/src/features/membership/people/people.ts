@@ -6,7 +6,7 @@
  * writes the name and a recovery key to each root that lacks them, so that the phrase can bring the user back after the
  * loss of all devices. Messages say that the phrase then *covers* the store.
  *
- * After joins and syncs, this feature also revokes, or *closes*, the invites that are over. A store of an earlier
+ * It also makes the invites that add a device, and starts the closing of invites that are over. A store of an earlier
  * release takes no new phrase or device until an admin's node has updated, or *migrated*, it.
  */
 import type { Store } from "@lattice/kernel";
@@ -38,9 +38,7 @@ import type { MadeInvite, NewInvite } from "./invite-types.ts";
 import { ownActor } from "./actor.ts";
 import type { Newcomer } from "./enrolment.ts";
 import { freeDeviceSlots } from "./grants.ts";
-import { revokeRetiredPhrases } from "./revoke-retired-phrases.ts";
-import { closingSteps } from "./invite-closing.ts";
-import { dueInvites } from "./due-invites.ts";
+import { closeDueInvites } from "./close-due-invites.ts";
 import { keysOfPhrase, newPhrase } from "./phrase/phrase.ts";
 import { addPhrase, canRecoverWith, isKnownPhrase, recoveryKeysFor } from "./add-phrase.ts";
 import { removalAdvice } from "./rank/seniors.ts";
@@ -63,7 +61,7 @@ export interface NewPerson {
   /** The words of the recovery phrase. */
   readonly phrase: string;
   readonly name?: string | undefined;
-  /** Takes the phrase even if the node has another one. The stores that have the other one keep it. */
+  /** Lets a node without an account take the phrase although it has another one. Its stores keep the other one. */
   readonly force?: boolean | undefined;
 }
 
@@ -107,7 +105,8 @@ export class People implements NodeFeature {
   async create({ phrase, name, force }: NewPerson): Promise<Store[]> {
     if (name) checkName(name, "person");
     const { publicKey } = keysOfPhrase(phrase);
-    // The node may have made an account by itself, with a phrase of its own. It then moves to this phrase's account.
+    // An account that the node has made unasked gives way to that of this phrase, so the checks below then pass. An
+    // account that the user has chosen stays, and `assertMayUse` refuses.
     await this.#options.account.adoptPhrase(phrase, force);
     this.assertMayUse(publicKey);
     if (force !== true && this.#hasOtherPhrase(publicKey))
@@ -141,8 +140,9 @@ export class People implements NodeFeature {
    */
   assertUsableInSomeStore(phraseKey: Uint8Array): void {
     const roots = this.roots();
-    if (!roots.some((root) => isMigrated(root) || canRecoverWith(root, phraseKey)))
-      roots.forEach(assertMigrated);
+    if (roots.some((root) => isMigrated(root) || canRecoverWith(root, phraseKey))) return;
+    // No root is migrated, so this throws with the advice to have an admin do that.
+    if (roots[0] !== undefined) assertMigrated(roots[0]);
   }
 
   /** Saves the public key of the phrase, or forgets it. This changes no store. */
@@ -236,40 +236,23 @@ export class People implements NodeFeature {
     // A store lacks the person's name if it had no people before, or if a revocation has undone the op that set it.
     // Both checks come before the first write. If one threw after a write had started, nothing would await that write.
     const lacksName = !store.system.isPersonNamed(store.author);
-    const lacksPhrase = this.#lacksPhrase(store);
+    const isPhraseDue = this.#isPhraseDue(store);
     await Promise.all([
       lacksName && this.#publishName(store),
-      lacksPhrase && this.addPhraseTo(store),
+      isPhraseDue && this.addPhraseTo(store),
       this.#closeInvites(store, { isSynced: false }),
     ]);
   }
 
-  /**
-   * Revokes the keys of the invites that are over, so that no holder of a token can backdate a use. That undoes the
-   * uses which this node has not seen, so most invites wait until it has just synced.
-   *
-   * After a sync, it also revokes the recovery keys of replaced phrases, which could backdate an op too.
-   */
-  async #closeInvites(root: Store, { isSynced }: { isSynced: boolean }): Promise<unknown> {
-    const { clock, random, connector, membership } = this.#options;
-    if (!mayWriteAutomatically(root)) return;
-
-    // A *keeper*, a server that stores the team's encrypted writes, lets people in too. If a keeper or a member is not
-    // in sync, it may have uses that this node has not seen. The closing of a cancelled invite may then wait.
-    const isOutOfSync = (key: PubKey): boolean => connector.session(root, key)?.isSame !== true;
-    const lacksKeeper = membership.keepersOf(root).some(isOutOfSync);
-    const lacksPeer = membership.peersOf(root).some(isOutOfSync);
-    const due = dueInvites(root, isSynced ? clock.now() : undefined, { lacksKeeper, lacksPeer });
-    // An empty list writes nothing.
-    const closing = ownActor(root).write(due.flatMap((key) => closingSteps(root, key, random)));
-    return await Promise.all([closing, isSynced && revokeRetiredPhrases(root, random)]);
+  async #closeInvites(root: Store, when: { isSynced: boolean }): Promise<unknown> {
+    return mayWriteAutomatically(root) && (await closeDueInvites(root, when, this.#options));
   }
 
   /**
    * Whether to add the phrase unasked, as after a migration. A removed phrase may have leaked. So this is false
    * if the person has ever had any phrase in the store, or if any person has ever had this one.
    */
-  #lacksPhrase(root: Store): boolean {
+  #isPhraseDue(root: Store): boolean {
     const { system, author } = root;
     const phraseKey = this.phraseKey;
     if (phraseKey === undefined) return false;
@@ -294,8 +277,9 @@ export class People implements NodeFeature {
 
 function assertMayAddDevice(root: Store): void {
   const { roster, author, gate } = root;
+  // This refuses an archived store.
   gate.assert("use");
-  // A reader may add a device. For a node without any role, the gate has the right error.
+  // Even a reader may add a device. A node without any role gets the error that any change of members would give.
   if (!roster.can(author, "read")) gate.assert("system-write");
   assertMigrated(root);
 
@@ -310,9 +294,10 @@ function devicesWithLowerRole(root: Store): Reason[] {
   const { system, roster, author } = root;
   if (!roster.can(author, "admin")) return [];
   return system.members().flatMap(({ key, name, role }) => {
-    // A device has a lower role if giving that role to the first device would lower it.
+    // Each entry is a device. A person's oldest device was there for every promotion, so it has their intended role.
     const firstDevice = system.devicesOf(key)[0]!;
-    if (roster.changeTo(firstDevice, role) !== "lower") return [];
+    const isBelowFirst = roster.changeTo(firstDevice, role) === "lower";
+    if (!isBelowFirst) return [];
     const person = system.personName(key);
     const remove = removalAdvice(
       root,
@@ -323,18 +308,18 @@ function devicesWithLowerRole(root: Store): Reason[] {
   });
 }
 
-/** Whether this node's person shows under this name, because of an op that no revocation has undone. */
+/** Whether this node's person shows under this name, because of a write that no revocation has undone. */
 function hasName({ system, author }: Store, name: string): boolean {
-  // The name may also show although a revocation has undone its op. It is then written again.
+  // A person without a name of their own shows under that of a device, which will do. Without either, the store falls
+  // back on a name whose write was undone, so that is written again.
   const counts =
     system.isPersonNamed(author) || system.keysOf(author).some((key) => system.deviceName(key) === name);
   return counts && system.personName(author) === name;
 }
 
 /**
- * Only a root has people, so this is false for a child store. The action is "device-write" and not "automatic-write",
- * because a reader may write about its own person too. After the restore of a backup, the node may lack some of its own
- * writes, and a new one would conflict with them.
+ * Whether this node may write about its own person unasked, which even a reader may. Only a root has people. After the
+ * restore of a backup, the node may lack some of its own writes, and a new one would conflict with them.
  */
 function mayWriteAutomatically({ system, gate, author }: Store): boolean {
   return (

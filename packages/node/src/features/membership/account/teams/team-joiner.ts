@@ -170,7 +170,7 @@ export class TeamJoiner {
   async #fetch(team: ListedTeam, signal: AbortSignal): Promise<void> {
     // An attempt that had its turn before this one may have brought the team.
     if (!this.#isFetchDue(team)) return;
-    // `isNewToStore` says that this device has no earlier writes in the team to wait for.
+    // A device that has been in the team must fetch its earlier writes before it writes again. A new one need not.
     const choices = { isNewToStore: this.#hasNeverHad(team), signal };
     await this.#joinByLinks(team, choices).catch(() => this.#repeatReadmissionRequest(team, signal));
   }
@@ -185,8 +185,8 @@ export class TeamJoiner {
     const invite = keptInvite(ports.inventory, genesisHash);
     if (invite === undefined || signal.aborted) return;
     try {
-      // `sparesInvite` leaves the invite unused if the person is back in already. `isNewToStore: false` keeps a member
-      // that has never heard of this device from admitting it as a second person.
+      // `sparesInvite` leaves the invite unused if the person is back in already. This device is not new, so a
+      // member that has never heard of it must not admit it as a second person.
       const choices = { sparesInvite: true, isNewToStore: false, signal };
       const { entry } = await lastStepOf(startJoin(invite, choices, ports));
       this.#lastFailureByTeam.delete(bytesKey(genesisHash));
@@ -242,8 +242,8 @@ export class TeamJoiner {
     // role.
     if (losses.length > 0) await noteLossyKeeper(own.ports.inventory, team.genesisHash);
     if (!isMember) await sync(root);
-    // The account says that the person has left, but they are in the team, so it goes back on the list. A listing does
-    // that only if it names a device to admit. So this one names this node, which is admitted already.
+    // The account says that the person has left, but they are in the team, so it goes back on the list. A listing that
+    // names no device only renews a link, so this one names this node.
     if (team.isGone && own.writableRoot && own.isActive(root)) await listTeam(own, root, [own.ports.self]);
   }
 
@@ -254,10 +254,9 @@ export class TeamJoiner {
   }
 
   /**
-   * Tries the account's phrase, and then those of the person's earlier accounts. A device that has moved to this
-   * account has added the new phrase to its teams. Its thief can remove that phrase, but not an older one. If all fail,
-   * this throws the answer that the person is a former member, if any phrase got it. Otherwise it throws the first
-   * error.
+   * Tries the account's phrase, and then those of the person's earlier accounts. A key can remove only the younger keys
+   * of its person. So if Ann's laptop has added her new phrase to a team, a thief of the laptop can remove that phrase,
+   * but not her old one. If all fail, this prefers the answer that the person is a former member to the first error.
    */
   async #joinWithAnyPhrase(team: ListedTeam, choices: ChoicesWithPhrase): Promise<Store> {
     const errors: unknown[] = [];
