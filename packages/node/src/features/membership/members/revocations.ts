@@ -42,7 +42,7 @@ export interface Revocation {
   readonly seen: weaver.SeenWrites | undefined;
 }
 
-/** A grant with which a device could write, and the revocations that have ended that. */
+/** A grant to a device (not an invite or a recovery key), and the revocations that have ended its right to write. */
 export interface EndedTerm {
   readonly member: PubKey;
   readonly term: weaver.Term;
@@ -78,7 +78,7 @@ export function revocationsIn(members: SystemState): ReadonlyMap<string, Revocat
  */
 export function endedTerms(members: SystemState, { withLowered = false } = {}): EndedTerm[] {
   const all = revocationsIn(members);
-  // A revocation ends the roles above `role`, up to `top`.
+  // A revocation ends the roles above `role`, up to `top`: the highest role of the grant that its author may end.
   const endsWriting = ({ role, top }: weaver.Revocation): boolean =>
     mayWrite(top) && (withLowered ? role < top : !mayWrite(role));
 
@@ -160,9 +160,9 @@ function readAll(members: SystemState): Map<string, Revocation> {
       if (op?.oneofKind !== "revoke") continue;
 
       // A reader can add and remove its own devices as often as it likes. That must not make admins write a cut to
-      // every child, so the removal of a single device that could never write is left out.
-      const { children, seen, role, sinceMs, atMs } = op.revoke;
-      if (op.revoke.isOfDevice && !terms.some((term) => mayWrite(term.role))) continue;
+      // every child, so a device that could never write is left out, unless it goes with its whole person.
+      const { children, seen, role, sinceMs, atMs, isOfDevice: isRemovedAlone } = op.revoke;
+      if (isRemovedAlone && !terms.some((term) => mayWrite(term.role))) continue;
 
       // `sinceMs` is the user's time, and `atMs` the revoker's clock. The op has 0 or nothing for one that it does not
       // state. The time is at most that of the op itself, plus 1 ms so that the writes in the same millisecond stay.

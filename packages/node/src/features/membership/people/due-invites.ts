@@ -71,9 +71,9 @@ export function dueInvites(
 }
 
 /**
- * A use of a ticket counts if any closing keeps it, so two closings at once evict nobody. Therefore any node may close
- * a ticket that is over. Its maker need not even sync once the ticket is used up, because no place is left for an
- * unseen use.
+ * A use of a ticket counts if any closing keeps it, so two closings at once evict nobody. Therefore every node that may
+ * revoke a ticket closes it once it is over. Its maker need not even sync once the ticket is used up, because no place
+ * is left for an unseen use.
  */
 function isTicketDue(root: Store, facts: Facts, { lacksKeeper }: { lacksKeeper: boolean }): boolean {
   const { system, author } = root;
@@ -90,7 +90,7 @@ function isTicketDue(root: Store, facts: Facts, { lacksKeeper }: { lacksKeeper: 
   if (!mayCloseNow) return false;
 
   // A new device may be a stranger's until a closing from its own person *confirms* it. So that person owes a closing,
-  // even if an admin has closed the ticket already. `needsClosing` asks only whether the ticket is still open.
+  // even if an admin has closed the ticket already. `needsClosing` would be false then.
   const confirmsDevice = (term: weaver.Term): boolean =>
     owesClosing(root, term) && mayEndGrant(system, author, key, term);
   return ticketTermsOf(system, key).some(confirmsDevice) || needsClosing(system, { key, closer: author });

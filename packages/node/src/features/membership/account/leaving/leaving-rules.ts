@@ -5,8 +5,8 @@
  *
  *   missing   The account lists the team, but this device lacks it. The device first enters it with the phrase.
  *   member    The device removes the person's other keys, and then itself.
- *   shut-out  The team has removed this device, which cannot tell whether the person's other keys have gone too.
- *   out       The device has nothing to remove: it has left or is leaving, or the team has ended.
+ *   shut-out  The device was removed or has left, but the team is still listed, and shows a phrase of the person.
+ *   out       Any other device that is not a member or is leaving, as when the team has ended. It removes nothing.
  *
  * A key *outranks* the younger keys of its person, and can remove only those. The recovery phrase is usually the
  * oldest.
@@ -43,7 +43,7 @@ export function isMissing({ listing, hasUsableCopy }: TeamFacts): boolean {
 /** The place that a copy shows, even one that is not usable. */
 export function placeInCopy(team: TeamFacts): "member" | "shut-out" | "out" {
   if (team.isActive) return "member";
-  // A listed team that still shows a phrase of the person has removed only this device, as far as this copy knows.
+  // As far as this copy knows, only this device has gone. The person's other keys may still be in the team.
   return team.isOutside && team.listing === "present" && team.hasRecoveryKey ? "shut-out" : "out";
 }
 
@@ -84,7 +84,7 @@ export function leavingStep(
   if (isMissing(team) || place === "out") return "none";
   if (place === "member") return "remove-keys";
   if (hasLeftAsFarAsPossible(team, choices)) return "name-remaining-keys";
-  // The device is shut out, so the person's other keys may still be in. `force` only takes the team off the list.
+  // A shut-out device cannot remove the keys that may still be in. `force` only takes the team off the list.
   return choices.force === true ? "none" : "refuse";
 }
 

@@ -1,6 +1,7 @@
 /**
  * The first step of a device's move to another account, while it is still in the old one (accounts.md). A move takes
- * along only what is on this device. So this step fetches the teams and private files, and then asks `checkMove`.
+ * along only what is on this device. So this step fetches the teams and private files, and then asks `checkMove`. A
+ * *renewal* is a move that only replaces the phrase. It does not require the old one, which may be lost.
  */
 import type { Store } from "@lattice/kernel";
 import { hasCircles } from "@lattice/keyring";
@@ -36,14 +37,14 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
   const [isAccountSynced] = await Promise.all(
     [account, ...own.teams()].map((root) => own.ports.custody.catchUp(root, signal)),
   );
-  // These two background tasks run now: `writes` lists the teams that this device has just entered, and `fetches` gets
-  // those that it lacks. `runAfresh` also resets the pause between retries, because a fetch may work after the sync.
+  // The background task `writes` lists the teams that this device has just entered, and `fetches` gets those that it
+  // lacks. `runAfresh` also resets the pause between retries, because a fetch may work after the sync.
   await tasks.writes.run();
   await tasks.fetches.runAfresh();
   // With the old phrase, this device admits itself to the teams that it still lacks. A failure only causes a warning.
   if (oldPhrase !== undefined) await joiner.enterAll({ phrase: oldPhrase, signal }, missingTeams(own));
 
-  // Waiting is useless if the account has ended or has never had another device, and may never end without a keeper.
+  // No sync is needed if the account has ended or never had another device. Without a keeper, one may never succeed.
   const isCurrent = isAccountSynced || maySkipSync(syncFactsOf(own, account));
   const hasAllFiles = await fetchPrivateFiles(own, account, signal);
   const verdict = checkMove({
@@ -57,11 +58,11 @@ export async function prepareMove(tasks: AccountTasks, request: MoveOrRenewal): 
   if (verdict === "may-lack-data") throw mayLackData(keeperAnswers(own, account));
   // A key can remove only younger keys, so a phrase that enters a team now could not remove this device after a theft.
   if (verdict === "needs-old-phrase") throw needsOldPhrase();
+  // This verdict comes only with both phrases.
   if (verdict === "check-circles") await assertKeepsCircles(own, { phrase: phrase!, oldPhrase: oldPhrase! });
   return missingTeams(own).map(({ name }) => teamStaysBehind(name));
 }
 
-/** The user gives two phrases, so the refusal says which one is wrong. */
 function assertOldPhrase(account: Store, oldPhrase: string): void {
   if (isPhraseKeyOf(account, keysOfPhrase(oldPhrase).publicKey)) return;
   throw wrongPhrase("the old phrase is wrong: give that of the account that this device leaves");
@@ -91,7 +92,7 @@ function needsOldPhrase(): LatticeError {
 /**
  * Throws if the move would take the user out of a *circle*: a group of persons in a team, whose data only they can
  * read. A user who has joined a team from both accounts is two persons there. The move takes this device from its
- * person, the `source`, to the other, the `target`. The source's circles do not follow it.
+ * person, the `source`, to the other, the `target`, if `mayMerge` allows that. The source's circles do not follow it.
  */
 async function assertKeepsCircles(
   own: OwnAccount,
@@ -99,7 +100,8 @@ async function assertKeepsCircles(
 ): Promise<void> {
   for (const root of own.teams().filter(hasCircles)) {
     const target = findActor(root, phrase, own.ports.clock);
-    const source = findActor(root, seniorPhrase(own.notes, root, oldPhrase), own.ports.clock);
+    const oldestPhraseInTeam = seniorPhrase(own.notes, root, oldPhrase);
+    const source = findActor(root, oldestPhraseInTeam, own.ports.clock);
     if (!target || !source || !mayMerge(root, { source, target })) continue;
     const losses = await lostCircles(root, target.key);
     if (!losses) continue;
@@ -108,7 +110,6 @@ async function assertKeepsCircles(
   }
 }
 
-/** The answers of the keepers decide what a refusal advises. */
 function keeperAnswers({ ports: { membership, connector } }: OwnAccount, account: Store): KeeperAnswer[] {
   return membership.keepersOf(account).map((keeper) => {
     if (connector.session(account, keeper)?.isLive === true) return "connected";

@@ -6,7 +6,7 @@
  * that is not the person's. A phrase *covers* a store if it can admit devices there.
  *
  * An *implicit* account is one that the node has created unasked. It is replaced by the account of the user's own
- * phrase, in a *move* that takes the teams along.
+ * phrase, in a *move* that takes the teams along. An *unused* account holds nothing, so another may simply replace it.
  */
 import { advice, equalBytes, LatticeError, reason, reasonOf, type Reason } from "@lattice/model";
 import { addressOf, type KeeperChoice } from "../../../secrecy/keepers/ask-keeper.ts";
@@ -37,7 +37,6 @@ export interface SaveRequest {
   readonly keeper?: KeeperChoice | undefined;
 }
 
-/** The account that belongs to a phrase of the user's own. */
 interface WantedAccount extends Pick<SaveRequest, "mayMissAccount"> {
   readonly phrase: string;
 }
@@ -78,7 +77,7 @@ function assertPhraseOfStores(own: OwnAccount, phrase: string): void {
     throw wrongPhrase(mayBeNewer("this phrase covers none of this node's stores", SYNC_AND_RETRY));
 }
 
-/** Replaces an implicit account with that of the user's own phrase, and takes its teams along. Returns warnings. */
+/** Moves from an implicit account to that of the user's phrase. Returns warnings. */
 export async function adoptPhrase(
   tasks: AccountTasks,
   mover: Mover,
@@ -87,7 +86,7 @@ export async function adoptPhrase(
   const { own } = tasks.parts;
   const { phrase } = wanted;
   if (!own.isImplicit || isPhraseKeyOf(own.rootOrThrow(), keysOfPhrase(phrase).publicKey)) return [];
-  // A move does not leave an unused account, which has nothing to take along.
+  // `mover` does not switch away from an unused account, and `findOrCreateAccount` would take it for the wanted one.
   await own.inTurn(async () => (own.isUnused ? await discardAccount(own) : undefined));
   const { signal } = new AbortController();
   const { warnings } = await mover.run({ phrase, signal }, () => findOrCreateAccount(tasks, wanted));
@@ -131,7 +130,8 @@ async function createAccount(tasks: AccountTasks, phrase: string | undefined): P
   await own.inTurn(async () => {
     const words = phrase ?? own.phrase.unsaved;
     const phraseKey = words === undefined ? undefined : keysOfPhrase(words).publicKey;
-    if (own.root === undefined && own.whyClosed === undefined) await own.ports.people.usePhrase(phraseKey);
+    const hasAccount = own.root !== undefined || own.whyClosed !== undefined;
+    if (!hasAccount) await own.ports.people.usePhrase(phraseKey);
     await createUnlessPresent(own, phrase).finally(() => tasks.noteChange());
   });
 }

@@ -76,7 +76,7 @@ export function hasSecondDevice(own: OwnAccount, root: Store): boolean {
 export function silentKeepers(own: OwnAccount, root: Store, remedy: Reason): Reason[] {
   const { membership, holdings } = own.ports;
   const keepers = membership.keepersOf(root);
-  // A keeper that has never given a sign has no silence that this node could measure.
+  // `isSilent` is also true of a keeper that has never given a sign, but the warning's number of days may not be.
   const wasEverActive = (key: PubKey): boolean => holdings.activeMs(root, key) > 0;
   const hasGone = (key: PubKey): boolean => wasEverActive(key) && isSilent(own, root, key);
   if (keepers.length === 0 || !keepers.every(hasGone)) return [];
@@ -84,7 +84,6 @@ export function silentKeepers(own: OwnAccount, root: Store, remedy: Reason): Rea
   return [coded("keeper-unreachable", {}, text)];
 }
 
-/** The present devices of the account, except this one. */
 export function otherDevices({ devices, ports }: OwnAccount): PubKey[] {
   return devices.filter((key) => !equalBytes(key, ports.self));
 }
@@ -122,6 +121,7 @@ async function completeHolders(
   return known.filter(isComplete).map(({ key }) => key);
 }
 
+/** A sign is a session, a write or a receipt. `activeMs` is the time of the last one, or 0. */
 export function isSilent(
   { ports: { clock, connector, holdings } }: OwnAccount,
   root: Store,

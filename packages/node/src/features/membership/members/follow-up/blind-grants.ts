@@ -60,8 +60,8 @@ export async function revokeBlindDevices(root: Store, random: Random): Promise<v
   // `check` returns a block if this node may not write unasked now. A later call tries again.
   if (due.length === 0 || root.gate.check("automatic-write")) return;
 
-  // `children` is empty, so admins' nodes end the device's writes in the child stores. `isOfDevice` says that the key
-  // goes alone, and stays out if its person is ever readmitted. `Role.UNSPECIFIED` leaves it no role.
+  // `children` is empty, so admins' nodes end the device's writes in the child stores. In the op, `isOfDevice` says
+  // that the key goes alone, and stays out if its person is ever readmitted. `Role.UNSPECIFIED` leaves it no role.
   const removal = { role: Role.UNSPECIFIED, children: [], isOfDevice: true };
   await Promise.all(
     due.map(({ key: member, untilMs: sinceMs }) =>

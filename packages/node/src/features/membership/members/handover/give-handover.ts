@@ -22,7 +22,7 @@ import { DIAL_WAIT_MS } from "../../../../limits.ts";
 import type { HandoverPorts } from "./handover-ports.ts";
 import { TimedChannel } from "./timed-channel.ts";
 
-/** Resolves with false if more may be handed over later. Rejects if the connection fails. */
+/** Resolves with false if the peer's next refusal should start another attempt. Rejects if the connection fails. */
 export async function giveHandover(root: Store, peer: PubKey, ports: HandoverPorts): Promise<boolean> {
   const { clock, catalog, startup, membership, dialler, signal } = ports;
   // A peer can refuse this node right after its start, before its children are open. A finished handover is not

@@ -21,8 +21,8 @@ import { grantsOf, includesBytes, isDevice, isInvite } from "../key-checks.ts";
 /**
  * For the removal of a person: its present and former devices and recovery keys.
  *
- * A device can leave its person, and return as a person of its own. It is still removed with its first person. So the
- * keys that it has added since then must go too.
+ * A device can give up its role, and return as a person of its own. Its first person still lists it, unless another key
+ * has revoked it there. So it goes with that person, and the keys that it has added since then must go too.
  */
 export function keysToRemove(system: SystemState, member: PubKey): PubKey[] {
   const person = system.personOf(member);

@@ -81,9 +81,9 @@ function isPlantedDevice(root: Store, key: PubKey): boolean {
   // The first key of a person is not suspect, and neither is one that another key of that person has given a role.
   if (equalBytes(person, key) || system.standingOf(key)!.terms.some(({ by }) => isOfPerson(by))) return false;
 
-  // An admin that has used the invite for itself can admit keys to the person, even if that use is cut. So the first
-  // admission is suspect if its author has grants, but none in this person. A grant without a `person` makes the key a
-  // person of its own. An author without any grant that counts shows nothing either way.
+  // Say Cara, an admin, has seen Ben's invite, and joins Ben with it. Even if that use is cut, she can then admit keys
+  // to him. So the first admission is suspect if its author has grants that count, but none in this person. An author
+  // without any shows nothing either way. A grant without a `person` makes the key a person of its own.
   const admissionId = system.admissionOf(key)!;
   const admitter = system.op(admissionId)!.author as PubKey;
   const admitterPeople = system.standingOf(admitter)!.terms.map((term) => term.person ?? admitter);
