@@ -145,9 +145,9 @@ export class OwnAccount {
   }
 
   /**
-   * Whether the account is only a by-product of creating a bare root store, so that the user may not know of it. Any
-   * sign of use ends that: the user has saved the phrase, or the account has had another device or private tables. So
-   * does a team with its data in a child, because that is not a bare root.
+   * Whether the user may not know of the account. `store create --root` makes one without asking, and lists its root,
+   * which has no *data child*: the child store in which an ordinary team keeps its data. Any sign of other use ends
+   * that: a saved phrase, another device, private tables, or a team with a data child.
    *
    * Such an account gives no warnings unasked, and any account that the user enters replaces it; see `Account.giveWay`.
    */
@@ -178,8 +178,8 @@ export class OwnAccount {
   }
 
   /**
-   * The present devices of the account's person. That person is found by the author of the genesis, and not by this
-   * node's key, which a thief can put into another person.
+   * The present devices of the account's person. That person is found by the phrase's key, which has signed the
+   * genesis. This node's key would not do: a thief can reuse its signed consent to list it under another person.
    */
   get devices(): readonly PubKey[] {
     const { root } = this;

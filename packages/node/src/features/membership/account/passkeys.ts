@@ -83,7 +83,7 @@ export class Passkeys {
       throw new LatticeError("unavailable", coded("passkey-not-kept", {}, text));
     }
 
-    // A phrase that is not on this device has come from the user, who may have typed it.
+    // A phrase that is not on this device has come with the request. If it was typed, the user has saved the words.
     if (own.phrase.unsaved === undefined) await own.phrase.confirmIfTyped(phrase);
     if (passkey.isSynced) {
       await own.phrase.notePasskey(passkey.genesisHash, true);

@@ -30,7 +30,7 @@ export interface KeepRequest {
 }
 
 export interface Kept {
-  /** The stores with cut writes of the devices. `cutCount` of those writes are dated too late, and stay cut. */
+  /** The stores with cut writes of the devices. `cutCount` counts those that are dated too late, and stay cut. */
   readonly stores: readonly { store: Store; name: string; keptCount: number; cutCount: number }[];
   /** These name the kept writes that nobody can read, which `keptCount` leaves out. */
   readonly warnings: Reason[];
@@ -48,14 +48,13 @@ export async function keepWrites(root: Store, request: KeepRequest, ports: KeepP
   assertAdmin(root, "keep cut writes");
   if (untilMs !== undefined && untilMs > clock.now())
     throw new LatticeError("invalid-argument", "the time up to which writes are kept must be in the past");
-  // A cut limits its member, so that member must not extend it.
+  // A cut limits its member, so that member must not extend it. If other devices are named too, `missedIn` skips it.
   if (devices.every((key) => equalBytes(key, root.author)))
     throw new LatticeError("permission-denied", "a member cannot keep its own cut writes: ask another admin");
 
   // Only a complete state knows which writes are cut.
   const stores = [root, ...catalog.below(root)];
   await Promise.all(stores.map(async ({ state }) => await state?.rebuilt()));
-  // No member extends its own cut, so this node is left out if it is one of several devices.
   const missedIn = (store: Store, limitMs: number | undefined): MissedWrites[] =>
     missedWrites(store, root.system, limitMs).filter(
       ({ member }) => !equalBytes(member, root.author) && includesBytes(devices, member),

@@ -118,9 +118,9 @@ export class Leaver {
     // which goes on in the background.
     const aborted = new Promise((resolve) => signal.addEventListener("abort", resolve));
     const isDue = (): boolean => this.progressOf(root)?.leftMs === undefined && !signal.aborted;
-    // A hand-over may fail once, so any sync may be followed by the step down. Only a further sync delivers that, and
-    // the caller may delete this copy as soon as the wait ends. So a peer that answers is asked again until it
-    // confirms.
+    // If the first hand-over fails, the step down is written only after a later sync, and needs one more to reach the
+    // peer. The caller may delete this copy as soon as the wait ends. So a peer that answers is asked again until it
+    // confirms. The step down is in the root, so one sync is enough for a child.
     const syncWith = async (store: Store, peer: PubKey): Promise<void> => {
       for (let count = 1; count <= LEAVE_SYNCS_MAX; count++) {
         const { kind } = await syncWithPeer(store, peer, { clock, connector, signal });
@@ -154,8 +154,8 @@ export class Leaver {
     if (entry?.row.leaving === undefined) return;
     const { leaving } = entry.row;
 
-    // The stage "announced" has no step of its own: it waits for a member. The deletion needs no `force`, because it
-    // asks for no further confirmations after the hand-over.
+    // The stage "announced" has no step of its own: it waits for a member. The deletion needs no `force`, because
+    // members have confirmed everything in the hand-over.
     const stage = this.#stageOf(root, leaving);
     if (stage.kind === "handing-over") await this.#handOver(root, leaving);
     else if (stage.kind === "announcing") await this.#announce(root, leaving);
@@ -181,8 +181,8 @@ export class Leaver {
     }
 
     // A member that is in sync has the step down. A member that refuses this node knows that it is out: by the step
-    // down, by its notice, or by a removal. A refusal shows none of that while an equally trusted peer still
-    // syncs with this node, because it may be a lie, or older than a readmission.
+    // down, by its notice, or by a removal. But a refusal may be a lie, or older than a readmission. So `isShutOut`
+    // ignores it while another peer still syncs, unless that one is trusted less, as this user's own devices are.
     const isConfirmed = (isAnnounced && isInSync) || this.#claims.isShutOut(root);
     if (isConfirmed) return { kind: "confirmed" };
     if (!isMember) return { kind: "announced" };

@@ -8,8 +8,8 @@
  * leaves the team. If Ann readmits him, his laptop and his phrase return, but the phone does not.
  *
  * The log does not state which case applies, so this file infers it from each key's *endings*: the ops that have left
- * it no role. An ending is a `Revoke` by another key, or a *step down*, which the key signs itself. The table lists
- * both as `revocations` of the key's grants, its `terms`. Ids sort by their dates.
+ * it no role. An ending is a `Revoke` by another key, or a *step down*, which the key signs itself. `SystemState` lists
+ * both as `revocations` of the key's grants of a role, its `terms`. Ids sort by their dates.
  */
 import { compareBytes, equalBytes, type IntentionId, type PubKey } from "@lattice/model";
 import type { weaver } from "@lattice/proto";
@@ -36,9 +36,10 @@ export function keysToReadmit(system: SystemState, member: PubKey): PubKey[] {
  * Whether the key is out individually, and may not ask to come back for its person. A recovery key may not, and neither
  * may a device that another key has removed.
  *
- * Say Ben leaves without his oldest phrase, which therefore stays in the store. His laptop steps down alone, and may
- * ask, because it was his last device. His phone, which had stepped down earlier, may not. Otherwise a thief could sign
- * a stolen phone out, and return as its owner.
+ * Say Ben leaves on his laptop, and has lost his oldest phrase. Only that phrase can take all his keys out, so it
+ * stays, and the laptop is out individually. The laptop may still ask, because only devices are compared here, and it
+ * was his last. His phone, which had stepped down earlier, may not. Otherwise a thief could sign a stolen phone out,
+ * and return as its owner.
  */
 function isBarredFromReturn(system: SystemState, key: PubKey): boolean {
   if (!isOutIndividually(system, key)) return false;
@@ -141,6 +142,7 @@ function isOutlasted(system: SystemState, key: PubKey, others: readonly PubKey[]
   const outlasts = (other: PubKey): boolean => {
     const isPresent = !system.isFormerMember(other);
     if (end === undefined || isPresent) return true;
+    // The last device always steps down after the phrase, so that does not show that the phrase was replaced.
     if (isRecoveryKey(system, key) && !isRecoveryKey(system, other)) return false;
 
     // A former key without an ending has no grant that counts. If `key` is a device, such a key has not outlasted it.

@@ -50,7 +50,7 @@ export async function withdrawInvite(
   { random, isSynced, isDryRun = false }: Withdrawal,
 ): Promise<void> {
   const { system, roster, author } = root;
-  // `needsClosing` is also false for an open invite that this node cannot close. So this also checks for a closing.
+  // `needsClosing` alone would mistake an open invite that this node may not revoke for a closed one.
   const isClosed = !needsClosing(system, { key, closer: author }) && closingsOf(system, key).length > 0;
   if (isClosed) return;
 

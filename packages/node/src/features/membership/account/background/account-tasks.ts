@@ -31,8 +31,8 @@ export class AccountTasks {
   /** The events carry no data, so a slow subscriber gets one event for all that it has missed. */
   readonly #changes = new Broadcast<"change">({ pendingMax: 1, gap: () => "change" });
   /**
-   * The account's *notes*, its encrypted records of teams and devices, at its last event. They stay the same object
-   * until its system ops change.
+   * The account's *notes*, its encrypted records of teams and devices, at its last event. They are cached, so
+   * another object means that they may have changed.
    */
   #seenNotes: Notes | undefined;
 
@@ -111,8 +111,7 @@ export class AccountTasks {
     // A keeper takes the account only from a device that it knows as a member of a team, so the teams go first.
     await tellKeepers(teams);
     await this.#keepers.runAfresh();
-    // The admission of devices to teams waits until the account has synced with a keeper, so more writes may be due
-    // now.
+    // This node admits devices to teams only after a keeper could tell it of removed ones, so more may be due now.
     await this.writes.run();
     // A *circle* is a part of a team with keys of its own. This writes those keys for the recipients that lack them.
     await Promise.all(own.teams().map((root) => own.encryption.offerCircleKeys(root)));

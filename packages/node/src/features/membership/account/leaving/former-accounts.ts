@@ -33,7 +33,6 @@ interface EntryOptions {
   readonly signal: AbortSignal;
 }
 
-/** The result of the attempt to enter one former account. */
 type Outcome =
   | { kind: "entered"; root: Store }
   /** It is destroyed already, or it has no keeper and all its devices have moved. */
@@ -122,6 +121,7 @@ export async function enterFormerAccount(
 }
 
 function mayDestroy(own: OwnAccount, root: Store): boolean {
+  // The destruction is a system write. `check` returns a reason if this copy cannot make one now.
   return own.isActive(root) && root.roster.can(root.author, "own") && !root.gate.check("system-write");
 }
 

@@ -13,12 +13,12 @@ import { devicesAddedBy, earliestCutMs, hasBelongedToOwnPerson, type AccountView
 import type { RemovalRequest } from "./removal-plan.ts";
 import { wasRemoved } from "./unwanted-keys.ts";
 
-/** The caller has moved `sinceMs` to a later time if a cut from the user's time would undo the root's creation. */
+/** `sinceMs` may be later than the user has asked for, so that the cut spares the writes that have set the root up. */
 type Request = Omit<RemovalRequest, "signal">;
 
 /**
  * Whether the removal may put other people out of a team without the user's choice. A cut in the past also undoes the
- * admissions that the device has made since then.
+ * admissions that the device has made since then. `keepsAdmitted` repeats those, and `evictsAdmitted` accepts the loss.
  */
 export function mayEvictUnasked(request: Request): boolean {
   const hasChosen = request.force || request.keepsAdmitted || request.evictsAdmitted;
@@ -34,7 +34,7 @@ export function mayTakePhraseUnasked(request: Request): boolean {
 }
 
 /**
- *   ask-teams            lets each team refuse for a loss of data, while the device is still in all of them
+ *   ask-teams            lets each team refuse if data would be lost, before the device is out of any
  *   open-private-rows    creates the store to which the removed device can still deliver its last private rows
  *   revoke               revokes the device in the account, or previews that in a dry run
  */
@@ -42,7 +42,6 @@ type AccountStep = "ask-teams" | "open-private-rows" | "revoke";
 
 type AccountVerdict =
   | { readonly kind: "steps"; readonly steps: readonly AccountStep[] }
-  /** A repeated removal cannot bring back a device that the first one has taken along. */
   | { readonly kind: "too-late-to-keep"; readonly device: PubKey };
 
 /**
@@ -59,7 +58,8 @@ export function stepsInAccount(
   // A device that is out is revoked again only if this request cuts from an earlier time.
   const mustRevoke = request.isInAccount && !(isOut && isCutAlready(account.system, request));
 
-  // Only a repeated removal is checked: it cannot keep a device that the first one has taken along.
+  // Say Ann's stolen phone has added her tablet. A cut takes the tablet out too, unless `keep` names it. Only a
+  // revocation can spare it, so if none is due and the tablet is out already, she is too late.
   const added = mustRevoke ? [] : devicesAddedBy(account, device, []);
   const gone = keep.find((key) => includesBytes(added, key) && wasRemoved(account, key));
   if (gone !== undefined) return { kind: "too-late-to-keep", device: gone };

@@ -160,8 +160,8 @@ export class CutFindings implements NodeFeature {
   }
 
   /**
-   * Warns of members whose admission is cut, but that a concurrent promotion has kept in. That *blind* grant is `term`.
-   * `isOfDevice` says that it has kept only a device of a rightful member. Everybody hears of such a device until
+   * Warns of members that only a *blind* grant, `term`, keeps in. Say Ben cuts the admission of a thief's device, while
+   * Ann promotes him, and so gives all his devices a role. Everybody hears of such a device (`isOfDevice`) until
    * `revokeBlindDevices` removes it. Only admins hear of a whole person that was kept in, which stays unless they
    * remove it.
    */

@@ -54,10 +54,10 @@ export class Handovers implements NodeFeature {
     const giving = loadRoleChanges().then(({ giveHandover }) => giveHandover(root, peer, this.#ports));
     this.#giving.add(giving);
     // A later refusal starts another attempt, whatever has broken this one.
-    const isOver = await giving.catch(() => false);
+    const needsRetry = !(await giving.catch(() => false));
     this.#giving.delete(giving);
     const pauseMs = Math.min(HANDOVER_PAUSE_MS_MAX, REDIAL_MS_MIN * 2 ** count);
-    if (!isOver) attempts.set(key, { count: count + 1, nextMs: steadyNow(clock) + pauseMs });
+    if (needsRetry) attempts.set(key, { count: count + 1, nextMs: steadyNow(clock) + pauseMs });
   }
 
   /** A removed device has opened a channel to this node. */

@@ -9,8 +9,8 @@
  * All that comes from the device is untrusted, so these invariants hold:
  *
  *  1. The device learns only which of its own writes and files this node takes.
- *  2. A store takes nothing before it has the removal's cut. A write that came earlier would count, and the cut might
- *     then include it although no admin has chosen that.
+ *  2. A store takes nothing before it has the removal's cut. Until then, a write that it takes would count, and the
+ *     cut might then include it although no admin has chosen that.
  *  3. All that is taken fits into the *allowance*: a limit of bytes and days, which the devices of one person share.
  *     So a removed person cannot fill this node's disk.
  */

@@ -61,27 +61,25 @@ export function strandedCircles(root: Store, { keys, isDryRun, receipts }: Loss)
 
   const staying = keysInTeam(system).filter((key) => !includesBytes(keys, key));
   const isUsable = (key: PubKey): boolean => !receipts.isCertainlyAbsent(root, key);
-  // `after` and `before` are those who could open wraps after the change, and before it.
-  const after = withFormerPhrases(system, staying).filter(isUsable);
-  const before = [...after, ...withFormerPhrases(system, keys)];
+  const openersAfter = withFormerPhrases(system, staying).filter(isUsable);
+  const openersBefore = [...openersAfter, ...withFormerPhrases(system, keys)];
   // A circle without a name is a private chat. Nobody can enter one, so nobody who stays loses its rows once all its
   // people have gone.
   const hasReaders = ({ address, view }: SealedCircle): boolean =>
     "name" in address || view.recipients.some((key) => includesBytes(staying, key));
   const isStranded = (circle: SealedCircle): boolean =>
-    openedCount(circle, after, system) < openedCount(circle, before, system) ||
-    (waitsInVain(circle, after) && !waitsInVain(circle, before));
+    openedCount(circle, openersAfter, system) < openedCount(circle, openersBefore, system) ||
+    (lacksKeysForGood(circle, openersAfter) && !lacksKeysForGood(circle, openersBefore));
 
-  // Whether the whole person goes, and not only some of its devices.
-  const isPerson = !staying.some((key) => isSamePerson(system, key, first));
-  const member = (isPerson ? system.personName(first) : system.memberName(first)) || shortForm(first);
+  const isWholePerson = !staying.some((key) => isSamePerson(system, key, first));
+  const member = (isWholePerson ? system.personName(first) : system.memberName(first)) || shortForm(first);
   return circles
     .filter(hasReaders)
     .filter(isStranded)
     .map(({ address }) => {
       const circle = "name" in address ? address.name : "";
       const what = circle === "" ? "a private chat" : `the circle "${circle}"`;
-      const remedy = remedyFor(member, { isDryRun, leavesCircle: isPerson && circle !== "" });
+      const remedy = remedyFor(member, { isDryRun, leavesCircle: isWholePerson && circle !== "" });
       const text = `only ${member} can open some rows of ${what}: ${remedy}`;
       return coded("circle-stranded", { team: teamName(root), member, circle }, text);
     });
@@ -100,8 +98,8 @@ function withFormerPhrases(system: SystemState, present: readonly PubKey[]): Pub
 }
 
 /**
- * Counts the circle's keys that the holders can open. `offers` are those keys, newest first. `view.counts` holds for a
- * key whose person was ever in the circle.
+ * Counts the circle's keys that the holders can open. `offers` are those keys, newest first. `view.counts` leaves out a
+ * holder whose person was never in the circle.
  *
  * A key can enclose older ones, but only those who open it see which. So it is assumed to enclose all that its author's
  * person could open.
@@ -119,12 +117,13 @@ function openedCount({ view }: SealedCircle, holders: readonly PubKey[], system:
 }
 
 /**
- * Whether this device is in the circle, and lacks keys that none of the `staying` can give it. `holders` are those who
- * can open a key that it lacks. Unlike `openedCount`, this assumes nothing about enclosed keys.
+ * Whether this device is in the circle, and lacks keys that none of `present` can give it. `holders` are those who can
+ * open a key that it lacks. `openedCount` can miss that loss, because it only guesses which keys are enclosed. A device
+ * in the circle knows which ones it lacks.
  */
-function waitsInVain(circle: SealedCircle, staying: readonly PubKey[]): boolean {
+function lacksKeysForGood(circle: SealedCircle, present: readonly PubKey[]): boolean {
   const holders = circle.isInside() ? circle.holders() : [];
-  return holders.length > 0 && !holders.some(({ key }) => includesBytes(staying, key));
+  return holders.length > 0 && !holders.some(({ key }) => includesBytes(present, key));
 }
 
 /** A readmission restores a person's chats, but not their named circles. */

@@ -4,8 +4,8 @@
  *
  * At *level 3*, an earlier version of the protocol, an invite is a signing key that everybody with the token has. A
  * *use* is a sequence, or *chain*, of that key's writes: it admits a new device, and then *steps down*, giving up its
- * own role. If Ben and Cara both used the invite, Cara's device would count as one of Ben's. So the closing keeps only
- * one use. A holder can give a use any date, so it keeps the one that has arrived first on this node.
+ * own role. The invite's key also identifies its user, so if Ben and Cara both used it, they would be one person. So
+ * the closing keeps only one use: the first to arrive on this node, because a holder can give a use any date.
  *
  * A revocation says what it keeps in its *cut*: the revoked key's last writes that still count, its `tips`.
  */
