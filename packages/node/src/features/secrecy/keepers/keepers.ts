@@ -283,16 +283,12 @@ export class Keepers implements NodeFeature {
 
   /** Like `tell`, but resolves with those that have not. */
   async untold(root: Store): Promise<PubKey[]> {
-    const isToldByKey = new Map<string, boolean>();
-    // A sync may show that the keepers have changed. A new one is then told too, and a removed one no longer counts.
-    for (let keepers = this.identitiesOf(root); ; keepers = this.identitiesOf(root)) {
-      const unasked = keepers.filter((keeper) => !isToldByKey.has(bytesKey(keeper)));
-      const told = await Promise.all(unasked.map((keeper) => this.#syncBriefly(root, keeper)));
-      unasked.forEach((keeper, at) => isToldByKey.set(bytesKey(keeper), told[at]!));
-      // A closed root lists no keepers, so the last list counts.
-      if (unasked.length === 0 || !root.isOpen)
-        return keepers.filter((keeper) => isToldByKey.get(bytesKey(keeper)) !== true);
-    }
+    const keepers = this.identitiesOf(root);
+    const told = await Promise.all(keepers.map((keeper) => this.#syncBriefly(root, keeper)));
+    // A sync may show that the keepers have changed. Only the present ones count then. A closed root lists none.
+    const hasChanged =
+      root.isOpen && this.identitiesOf(root).map(bytesKey).join() !== keepers.map(bytesKey).join();
+    return hasChanged ? await this.untold(root) : keepers.filter((_, at) => !told[at]);
   }
 
   attach(store: Store): void {
