@@ -58,6 +58,7 @@ export function answerJoins(
         peers: () => reach.addressList(store!),
         // Only an admin can let a former member back in. Admins see the noted request as a warning.
         onReadmissionRequest: (root, key) => readmissionRequests.note(root, key),
+        // A removed node never gets its revocation, so its log cannot tell that an admission would reach no member.
         isOut: (root) =>
           departures.stateOf(root)?.kind === "leaving" || departures.whyOut(root) !== undefined,
         isShutOutByOthers: (root) => departures.isShutOutByOthers(root),

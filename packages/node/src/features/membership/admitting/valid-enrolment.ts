@@ -49,9 +49,9 @@ interface Step {
  *
  *   r  admits a new recovery key     d  admits the newcomer's device     n  sets a name
  *
- * A capital is the *use* of a ticket: an admission that the admitted key has signed too. A ticket can sign nothing but
- * admissions, so only the new recovery key can add a name.
- * An invite for a device adds no recovery key and no name, because its person exists already.
+ * A capital is the *use* of a ticket: an admission that the admitted key has signed too, so that no other holder of the
+ * invite can change or replay it. A ticket can sign nothing but admissions, so only the new recovery key can add a
+ * name. An invite for a device adds no recovery key and no name, because its person exists already.
  */
 const SHAPES = {
   ticket: /^(D|Rdn?)$/,

@@ -64,8 +64,8 @@ export class RemovalClaims {
   }
 
   /**
-   * Whether this node may remove `target` although it believes a claim. An owner may remove the source of a claim,
-   * unless that is its own person. Otherwise a single liar could lock all owners out.
+   * A node that believes a claim refuses its user's changes, so a single liar could lock all owners out. An owner may
+   * therefore still remove a `target` that is the source of a claim, unless that is its own person.
    */
   mayContest(root: Store, target: PubKey): boolean {
     const { system, roster, author } = root;

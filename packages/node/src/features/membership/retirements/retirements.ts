@@ -9,8 +9,8 @@
  *
  * The limit applies in each *root*: in each team, and in the *account*, which lists a person's teams and devices.
  *
- * This feature also warns a person who has many devices. And it tells admins when a removal has ended the invite for a
- * group.
+ * This feature also warns a person who has many devices. And it tells admins when a removal has ended an invite with
+ * several uses, which every removal does, because the removed member could return with it.
  */
 import type { Store } from "@lattice/kernel";
 import { advice, coded, equalBytes, reason, toHex, type PubKey, type Reason } from "@lattice/model";
@@ -135,7 +135,6 @@ export class Retirements implements NodeFeature {
       // its removal here has failed, and is not repeated.
       if (member === undefined || lineByDevice.has(toHex(member))) return;
 
-      // The line is kept only if a removal succeeds.
       const line = retirementNotice(root, member);
       // A file that the device has never sent would block the removal. The device is silent and cannot send it, so this
       // needs force. `device` removes only this device instead of its whole person. Its `keep` is empty, because the

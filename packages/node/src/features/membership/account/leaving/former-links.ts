@@ -53,7 +53,10 @@ export function planSearch(
   return { linksToTry: new Set(linksToTry), isAbandoned };
 }
 
-/** The devices that the links name. They were still in a former account when another device moved out of it. */
+/**
+ * The devices that were still in a former account when another moved out of it, for a warning to the user. A cut link
+ * is left out, because a thief may have invented its devices.
+ */
 export function devicesInFormerAccounts(own: OwnAccount): PubKey[] {
   const noted = formerPhraseKeys(own)
     .slice(0, FORMER_ACCOUNTS_MAX)

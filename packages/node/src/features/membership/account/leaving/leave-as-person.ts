@@ -2,8 +2,9 @@
  * Takes all keys of a person out of a team that this device is a member of: first their other devices and phrases, and
  * then this device (accounts.md). Leaving a team and deleting an account both do that. Driver of `chooseRemover`.
  *
- * A key can remove only younger keys of its person, so this usually needs the phrase, which is the oldest. Without it,
- * older keys stay in the team, and a warning names them.
+ * A key can remove only younger keys of its person. Say Ann's phrase has admitted her laptop and then her phone. The
+ * phone needs the phrase to take the laptop out, or else the older keys stay, and a warning names them. A phrase that
+ * came after the phone, to replace a lost one, can remove no more than the phone, and is not asked for.
  */
 import type { Store } from "@lattice/kernel";
 import { equalBytes, type PubKey, type Reason } from "@lattice/model";
@@ -53,13 +54,11 @@ async function removeOtherKeys(
 ): Promise<boolean> {
   const { force = false, isDryRun, signal } = request;
   const remover = chooseRemover(rankFacts(own, root), request);
-  // A team must keep an owner.
   if (remover === "only-owner") throw onlyOwner(root);
-  // The account's phrase signs if it is older than this device. Otherwise this device does, or another phrase that the
-  // user has given. With `isPartial`, keys that are older than the signer stay, instead of causing an error.
+  // With `isPartial`, keys that are older than the remover stay, instead of causing an error.
   const { by, isPartial } = remover;
-  // The person may have a phrase in this team that is not the account's. So `given` is not checked against the account,
-  // as the result of `phraseFor` is.
+  // If the account's phrase is not in this team, the person may have another one there. So `given` skips `phraseFor`,
+  // which accepts only the account's. Without any phrase, this device signs.
   const given = by === "given-phrase" ? request.phrase : undefined;
   const phrase = by === "account-phrase" ? phraseFor(own, request, "leaving a team") : given;
   return await new RoleChanges(own.ports).removeOwnKeys(root, { phrase, isPartial, force, isDryRun, signal });
@@ -68,7 +67,7 @@ async function removeOtherKeys(
 function rankFacts({ notes }: OwnAccount, root: Store): RankFacts {
   const { roster, author } = root;
   const recoveryKeys = usableRecoveryKeys(notes, root);
-  // The phrase counts as older if any key that it can sign for is beyond this device's power to revoke.
+  // The account's phrase can open those of earlier accounts. It counts as older if one of them outranks this device.
   const rank = recoveryKeys.every((key) => roster.mayRevoke(author, key)) ? "younger" : "older";
   return {
     isOnlyOwner: roster.isLastOwner(author, { isPerson: true }),

@@ -2,7 +2,8 @@
  * Moves this device, with its teams and private tables, into another account of its user (accounts.md). Service.
  *
  * A user needs that if they have two accounts, or have lost their phrase. The device keeps its key, and so its roles in
- * the teams. The old account only gains the new phrase, so its other devices keep working.
+ * the teams. The old account keeps working for its other devices. It gains the new phrase, so that deleting the new
+ * account can reach it too.
  *
  * A move has four parts. `prepareMove` checks it, `#begin` switches the node's settings, the caller enters the new
  * account, and `#finish` transfers what the old one has. If it fails before the device is in the new account, `goBack`
@@ -42,6 +43,7 @@ export class Move {
       // change.
       const { prepareMove } = await loadRareSteps();
       const own = this.#own;
+      // The request names the new account by the hash from a link, or else by its phrase.
       const newAccountHex = toHex(request.linked ?? own.genesisOf(request.phrase!).hash);
       // An unused account has nothing to take along, so `enter` simply replaces it. If the settings name the new
       // account already, this call repeats a move, and only finishes it.
@@ -57,7 +59,6 @@ export class Move {
         await this.goBack();
         if (!own.isMoving) throw cause;
         const text = reason`this device is in the new account, but its move is not finished; repeat it to finish: ${reasonOf(cause)}`;
-        // The outcome "written" tells the caller that the failed call has changed something.
         throw withOutcome(cause, "written", text);
       }
     });
@@ -70,6 +71,8 @@ export class Move {
     const { phrase, oldPhrase = unsavedPhrase, isRenewal } = request;
     const phraseKey = phrase === undefined ? undefined : keysOfPhrase(phrase).publicKey;
 
+    // The new phrase enters the teams after this device, so only the old one can remove the device after a theft. It is
+    // saved encrypted for the new one, because a user who finishes the move after a crash types only that.
     const canSeal = oldPhrase !== undefined && phraseKey !== undefined;
     const move = {
       accountHex: accountHexIn(inventory),
@@ -95,7 +98,7 @@ export class Move {
     // The new account must not have ended, because the transfer writes to it, and then deletes the old copy.
     own.activeRootOrThrow();
     // The transfer adds the node's phrase to the teams, so the node must use the new one. A crash in `#begin` can leave
-    // the old one in the settings. `goBack` does not repair that if the device was in the new account already.
+    // the old one in the settings. `goBack` leaves it there if the new account had admitted this device before.
     const phraseKey = phrase === undefined ? own.notes.phraseKey : keysOfPhrase(phrase).publicKey;
     if (phraseKey === undefined) throw new LatticeError("unavailable", "it lacks the keys of that account");
     await people.usePhrase(phraseKey);
@@ -143,10 +146,7 @@ export class Move {
   }
 }
 
-/**
- * Decrypts the old phrase that `#begin` has saved. If it has encrypted none, this returns the phrase that was still on
- * the device, if any.
- */
+/** Decrypts the old phrase that `#begin` has saved, or else returns the one that was still on the device, if any. */
 function oldPhraseOf(move: PendingMove, newPhrase: string | undefined): string | undefined {
   const { phraseKey, sealedPhrase, unsavedPhrase } = move;
   if (phraseKey === undefined || sealedPhrase === undefined || newPhrase === undefined) return unsavedPhrase;

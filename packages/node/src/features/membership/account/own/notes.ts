@@ -26,7 +26,7 @@ export interface Notes {
   /** By the `bytesKey` of a genesis hash. */
   readonly teams: ReadonlyMap<string, ListedTeam>;
   /**
-   * The `bytesKey` of each keeper that holds the account under the account's own token. Any other keeper holds the
+   * The `bytesKey` of each keeper that was given an access token for the account itself. Any other keeper holds the
    * account only because it holds one of the teams.
    */
   readonly ownKeepers: ReadonlySet<string>;
@@ -97,7 +97,7 @@ function foldTeams(written: readonly WrittenNote[]): Notes["teams"] {
     if (note.oneofKind === "listing") {
       const listing = { ...note.listing, link: link!, author, isCut };
       listings.push(listing);
-      // The notes are in the order of time, so a later listing brings back a team that was gone.
+      // The notes are in the order of time, so a team that is added again is no longer gone.
       if (addsTeam(listing)) gone.delete(bytesKey(listing.link.genesisHash));
     }
     // The note `parting` says that the person has left or destroyed a team.

@@ -8,8 +8,8 @@
  * *receipts*, in which each states the last writes that it holds.
  *
  * The *root* is the store that lists the members, and each of its children gets its own cut. A *checkpoint* replaces a
- * child's old writes by a snapshot. That makes them *final*: no cut can take them. In the fields below, "the member"
- * stands for all targets.
+ * child's old writes by a snapshot. That makes them *final*: no cut can take them, unless the child *goes back* to the
+ * log before the checkpoint, from an archive. In the fields below, "the member" stands for all targets.
  */
 import { bytesKey, equalBytes, type Clock, type PubKey } from "@lattice/model";
 import { cutTips, type Store } from "@lattice/kernel";
@@ -86,8 +86,8 @@ export function previewCut(stores: readonly Store[], plan: RevocationPlan, ports
     .filter(({ key }) => isShown(key) && !isOfTargetPerson(key))
     .map(({ key, isCut }) => ({ key, role: system.roleNow(key), name: nameOf(key), isCut }));
 
-  // A former member that has no grant left loses its earlier writes too, unless it gets a new one. Without `sinceMs`,
-  // the cut keeps all admissions that this node has, so nobody loses any.
+  // A former member with no grant of a role left loses its earlier writes too, unless it is `kept` with its person.
+  // Without `sinceMs`, the cut keeps all admissions that this node has, so nobody loses any.
   const kept = keptFormerDevices(plan);
   const losesWrites = (key: PubKey) =>
     grantsOf(system, key).length > 0 && plan.grantsLeft(key).length === 0 && !includesBytes(kept, key);
@@ -111,10 +111,9 @@ export function previewCut(stores: readonly Store[], plan: RevocationPlan, ports
 }
 
 /**
- * Corrects a preview after the revocation. The revoker tries to undo the checkpoints that are in the way of a cut. This
- * is called for a child in which none is in the way any more. The writes that counted as final there are cut after all.
- * `hasGoneBack` says that the child has returned to the log before its checkpoint, so that its writes must be counted
- * again.
+ * Corrects a preview after the revocation. The revoker tries to take each child back to before the checkpoints that are
+ * in the way of its cut, and calls this if none is left. The writes that counted as final there are cut after all. A
+ * child that `hasGoneBack` has another log now, so its writes are counted again.
  */
 export function afterUndo(
   cut: CutPreview,

@@ -25,7 +25,8 @@ interface Child {
  * - `write`: the child has no cut yet, and none is on its way.
  * - `extend`: a present admin has written one. This node adds the writes that the revoker had seen and that have
  *   arrived since, which erases nothing.
- * - `repeat`: only former admins have written one. They could still extend it, until a present admin repeats it.
+ * - `repeat`: only former admins have written one. A former admin can still extend cuts unless its own cut is judged
+ *   earlier. The cuts of present admins are judged first, so this node signs each such cut again.
  */
 type CutDuty = "none" | "write" | "extend" | "repeat";
 
@@ -35,8 +36,8 @@ export function cutDutyOf(
   { name, by, children }: Pick<Revocation, "name" | "by" | "children">,
   { id, cutBy, mayGoBack }: Child,
 ): CutDuty {
-  // A hostile admin can give a revocation the name of one against this node. This node's cut would then have no
-  // effect, and it would write that again and again.
+  // Nobody may choose their own cut, so a cut has no effect if a revocation of that name is against its author. A
+  // hostile admin can reuse such a name for another member. This node would then write its cut again and again.
   if (includesBytes(system.standingOf(author)?.revocations ?? [], name)) return "none";
 
   const isAdmin = (key: Uint8Array): boolean => roster.can(key as PubKey, "admin");

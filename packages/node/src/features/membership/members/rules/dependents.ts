@@ -24,8 +24,8 @@ export interface Dependent {
 }
 
 /**
- * Lists devices and recovery keys. The oldest of a person comes first, because an earlier grant ranks higher. New
- * grants in this order therefore keep the ranks.
+ * Lists devices and recovery keys, the oldest of a person first. A key may revoke only the later grants of its person,
+ * so new grants in this order do not change who may revoke whom.
  */
 export function dependentsOf(plan: RevocationPlan): Dependent[] {
   const { system, roster } = plan.root;
@@ -35,8 +35,8 @@ export function dependentsOf(plan: RevocationPlan): Dependent[] {
     .filter((key) => roster.can(key, "read") && !plan.isTarget(key))
     .map((key) => ({ key, origins: grantsBehindRole(plan, key).map((grant) => originOf(plan, key, grant)) }));
 
-  // A key whose admission is cut has admitted nobody, even if it is admitted again. So the loss spreads, until a pass
-  // finds no further key.
+  // An admission counts only under an earlier grant of its author, so admitting Cara again would not save Dan. The loss
+  // spreads until a pass finds no further key.
   const lost = new Set<string>();
   const isLost = (grant: Grant): boolean => plan.cuts(grant) || lost.has(bytesKey(grant.by));
   let lostCount: number;
@@ -59,7 +59,7 @@ export function dependentsOf(plan: RevocationPlan): Dependent[] {
 export function grantsBehindRole(plan: RevocationPlan, key: PubKey): Grant[] {
   const { roster } = plan.root;
   const role = roster.roleOf(key);
-  // A revocation ends the roles above its own `role`, up to its `top`.
+  // A revocation lowers a grant to `each.role`, and `top` is the highest role that it takes away.
   const leavesRole = (each: weaver.Revocation): boolean =>
     role <= each.role || role > each.top || plan.cuts(each);
   return roster.grantsOf(key).filter(({ revocations }) => revocations.every(leavesRole));
@@ -67,7 +67,8 @@ export function grantsBehindRole(plan: RevocationPlan, key: PubKey): Grant[] {
 
 /**
  * Follows a grant up through invites and the keys of its own person, to the grant that a target or another person has
- * made. Ids sort by time, and each step goes to an earlier grant, so this ends.
+ * made. If Cara has joined with Ben's invite and then added her phone, the phone's origin is Ben's grant to the invite.
+ * Ids sort by time, and each step goes to an earlier grant, so this ends.
  */
 function originOf(plan: RevocationPlan, key: PubKey, grant: Grant): Grant {
   const { system } = plan.root;
