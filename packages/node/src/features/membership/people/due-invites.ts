@@ -1,6 +1,6 @@
 /**
  * Decides which invites this node should revoke by itself, because they are used up, cancelled or expired (people.md
- * §3, §6). `People` asks after each sync, each join and each change of the members.
+ * §3, §6). `closeDueInvites` asks after each sync, each join and each change of the members.
  *
  * An invite is a signing key, so anybody who has seen its token could later sign a backdated *use*, the admission of a
  * newcomer. Revoking the key, called *closing* the invite, prevents that. But a closing keeps only the uses that its
